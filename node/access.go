@@ -27,7 +27,6 @@ import (
 	"github.com/erwik/erwik/services/runtime"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/notify"
-	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -85,7 +84,7 @@ func (n *Node) openAccess() error {
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
 		Joining: func() bool { return n.awaitsWiki() || n.restore.lasts() }, Stuck: n.stuck,
-		EverHeld: func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
+		EverHeld: func(folder string) (bool, error) { return n.wiki.Readers.EverHeld(folder) }, // the wiki opens later
 		Audited:  append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
 		Open:     n.cfg.Open, MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
 	})
@@ -125,24 +124,6 @@ func (n *Node) openAccessWeb() error {
 func hasNoPage(pages *page.Service, folder string) bool {
 	below, _, err := pages.Pages(folder+"/", "", 1)
 	return err == nil && len(below) == 0 && !pages.Exists(folder)
-}
-
-// everHeld reports whether a page or file, even a deleted one, has a name or lies below it.
-func everHeld(w *wiki.Handler, store *storage.Store, folder string) (bool, error) {
-	pages := w.Pages
-	if pages.Holds(page.Name(folder)) || pages.Exists(folder) || w.Catalog.Count(folder) > 0 {
-		return true, nil
-	}
-	file, err := store.Heads(page.FileName(folder).Path())
-	if err != nil || len(file) > 0 {
-		return len(file) > 0, err
-	}
-	below, err := store.Paths(folder+"/", "", 1)
-	if err != nil || len(below) > 0 {
-		return len(below) > 0, err
-	}
-	below, err = store.Files(folder+"/", "", 1)
-	return len(below) > 0, err
 }
 
 // awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.

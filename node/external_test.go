@@ -66,9 +66,8 @@ func TestInviteFromShare(t *testing.T) {
 	ann.want(409, "POST", "move", `{"from": "Handbook", "to": "Projects/Roof/Handbook"}`, "eve.lee would gain")
 	eve.want(200, "GET", "/Projects/Roof?edit", "", "eve.lee, other users and admins")
 
-	const oldName = "so eve.lee can also read a new page of that name"
-	admin.want(200, "GET", "/Projects/Roof?move", "", oldName)
-	admin.want(201, "POST", "move", `{"from": "Projects/Roof", "to": "Projects/Tiles", "with_rule": true, "confirm": true}`, oldName)
+	ann.want(201, "POST", "move", `{"from": "Projects/Roof/", "to": "Projects/Tiles"}`)
+	eve.overwrite("Projects/Tiles/Costs", "slates")
 }
 
 func TestSharingSaysWhatAnExternalUserGets(t *testing.T) {
@@ -79,22 +78,25 @@ func TestSharingSaysWhatAnExternalUserGets(t *testing.T) {
 	operator.restrict("/", "everyone", "users")
 	admin.create("Roof", "text")
 	admin.sendDialog(200, "Roof", "add=rita&level=write", "rita has the role reader, and cannot write")
-	operator.restrict("/", "users", "users", "stay open to visitors: Roof")
+	operator.restrict("/", "users", "users", "stay open to rita: Roof")
+	caller{t, operator.node, nil}.want(401, "GET", "pages/Roof", "")
 
 	operator.addUser("ann", api.RoleEditor)
 	operator.want(204, "PATCH", "groups/staff", `{"add": ["ann"]}`)
-	operator.restrict("/", "@staff", "@staff", "stay open to all users: Roof")
+	operator.restrict("Roof", "users", "users")
+	operator.restrict("/", "@staff", "@staff", "stay open to new users: Roof")
 	admin.want(200, "POST", "/-/admin/groups", "group=staff&add=rita", "these are external users", `rita <span class="badge">external`)
 }
 
-func TestInvitationToAPublicPageSetsNoRule(t *testing.T) {
+func TestInvitationToAPublicPageOutlastsTheClosing(t *testing.T) {
 	t.Parallel()
 	operator := startPublic(t, Config{})
 	admin := operator.addUser("root", api.RoleAdmin)
 	admin.create("Roof", "text")
-	admin.sendDialog(200, "Roof", inviteEve, "code=", "add them here again")
-	admin.wantWithout("access/rules", "Roof") // or the page would stay public in a closed wiki
+	admin.sendDialog(200, "Roof", inviteEve, "code=")
 	admin.want(200, "GET", "/-/admin/users", "", "Can open: the whole wiki")
+	operator.restrict("/", "users", "users")
+	admin.want(200, "GET", "access/check?page=Roof", "", `"readers":["eve.lee","root"]`)
 }
 
 func TestMarkOfAnExternalUser(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // sharedFolder is a value of --folder.
@@ -62,6 +63,9 @@ func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access.Directory, Joins: n.cfg.joins(),
 		Heard: func() bool { return heardNeighbor(n.member, n.store) }, LacksRoom: n.lacksRoom,
 		CheckSize: n.uploadLimit.CheckUnattended,
+		Finish: func(ctx context.Context, arrived rename.Arrived) ([]string, error) {
+			return rename.Finish(ctx, n.wiki.Catalog.WithLinks(), arrived)
+		},
 	}
 }
 

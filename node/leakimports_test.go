@@ -192,26 +192,30 @@ func (c caller) wantFiles(folder string, want ...string) {
 	}
 }
 
-// checkImportsLeakNoWord imports each source twice: with its page closed before, and closed afterwards. A visitor
-// gets no word, except from a file that has kept its path, and that the step which exposed it has named.
+// checkImportsLeakNoWord imports each source three times: with its page closed before, closed afterwards, and closed
+// afterwards without its files. A visitor gets no word, except from a file that has kept its path, and that the step which exposed it has named.
 func checkImportsLeakNoWord(t *testing.T) {
 	t.Parallel()
 	first := startAsOperator(t, Config{})
 	for _, source := range append(leakSources(), wordSources(t)...) {
-		for _, when := range []string{"before", "after"} {
+		for _, when := range []string{"before", "after", "alone"} {
 			into := source.name + " " + when
 			t.Run(into, func(t *testing.T) {
 				operator := caller{t, first.node, first.header}
 				path, name := source.write(t), into+"/"+cmp.Or(source.page, "Pay")
-				rule := fmt.Sprintf(`{"folder": %q, "read": ["admins"], "write": ["admins"], "confirm": true}`, name)
+				rule := fmt.Sprintf(`{"folder": %q, "read": ["admins"], "write": ["admins"], "attachments": %t}`, name, when != "alone")
 				if when == "before" {
 					operator.want(200, "PUT", "access/rules", rule)
 				}
 				warnings := runImport(t, operator.remote(), path, into).Warnings
-				if when == "after" {
+				if when != "before" {
 					warnings = decoded[api.Rule](t, operator.want(200, "PUT", "access/rules", rule)).Warnings
 				}
-				operator.wantFiles(into, source.want...)
+				if when != "after" {
+					operator.wantFiles(into, source.want...)
+				} else if got := operator.namesIn("files", into); len(got) != len(source.want) || len(warnings) > 0 {
+					t.Errorf("got the files %q and the warnings %q, want %d below the page, and none", got, warnings, len(source.want))
+				}
 				checkImported(operator, into, name, strings.Join(warnings, "\n"))
 				if again := runImport(t, operator.remote(), path, into); again.Done+again.Files > 0 {
 					t.Errorf("a second import gives %v, want no change", again.Outcomes)

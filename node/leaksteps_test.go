@@ -250,7 +250,7 @@ func (s *leakStep) move(from, to string) bool {
 }
 
 func (s *leakStep) moveInBrowser(from, to string) bool {
-	form := url.Values{"action": {"move"}, "to": {to}}
+	form := url.Values{"action": {"move"}, "to": {to}, "offers_rule": {"on"}}
 	if s.sometimes() {
 		form.Set("rule", "on")
 	}

@@ -59,7 +59,8 @@ func TestRenameAsksBeforeItKeepsAWiderRule(t *testing.T) {
 	admin.want(409, "POST", "/List", form.Encode(), "would lose the right") // the answer was to another question
 	form.Set("rule", "on")
 	admin.want(303, "POST", "/List", form.Encode())
-	admin.want(201, "POST", "move", `{"from": "Terms", "to": "Board/Terms", "with_rule": true}`, "cannot read its new folder")
+	admin.want(409, "POST", "move", `{"from": "Terms", "to": "Board/Terms"}`, "cannot read its new folder")
+	admin.want(201, "POST", "move", `{"from": "Terms", "to": "Board/Terms", "confirm": true}`, "cannot read its new folder")
 	bob.wantSource("Board/List", "text")
 	bob.wantSource("Board/Terms", "text")
 }

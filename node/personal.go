@@ -19,7 +19,7 @@ func (w personalWiki) EverHeld(folder string) (bool, error) {
 	if w.lacksPages() {
 		return false, personal.ErrCopying
 	}
-	return everHeld(w.wiki, w.store, folder)
+	return w.wiki.Readers.EverHeld(folder)
 }
 
 func (w personalWiki) Holds(folder string) (bool, error) {

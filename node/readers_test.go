@@ -118,7 +118,7 @@ func TestRulesFollowFolder(t *testing.T) {
 	o := newOffice(t, Config{})
 	o.operator.restrict("Dept/Payroll", "hana", "hana")
 	o.operator.restrict("Dept/Board", "admins", "admins")
-	for _, name := range []string{"Dept/Sales", "Dept/Payroll/May", "Dept/Board/Minutes", "Taken/Page"} {
+	for _, name := range []string{"Dept/Sales", "Dept/Payroll/May", "Dept/Board/Minutes", "Taken/Payroll/Page"} {
 		o.root.create(name, "text")
 	}
 	o.hana.create("Index", "[[Dept/Sales]] [[Dept/Payroll/May]]")
@@ -129,14 +129,14 @@ func TestRulesFollowFolder(t *testing.T) {
 	o.hana.want(201, "POST", "move", `{"from": "Dept/", "to": "Teams"}`, `"rules":["Teams/Payroll"]`)
 	o.rita.want(200, "GET", "pages/Teams/Sales", "")
 	o.rita.want(404, "GET", "pages/Teams/Payroll/May", "")
-	o.rita.lacks("recent", "Payroll")
+	o.rita.lacks("recent", "Dept/Payroll", "Teams/Payroll")
 	o.rita.want(200, "GET", "/Index.md", "", "[[Teams/Sales]] [[Dept/Payroll/May]]")
 	o.hana.want(200, "GET", "pages/Teams/Payroll/May", "")
 	o.operator.want(200, "GET", "access/audit", "", `"actor":"hana"`, "copied the rule for Dept/Payroll to Teams/Payroll")
 	o.operator.lacks("access/rules", "Teams/Board", "concurrently")
 
-	o.operator.restrict("Teams", "rita", "rita") // a copy only narrows
-	o.hana.want(404, "GET", "pages/Teams/Payroll/May", "")
+	o.operator.restrict("Teams", "rita", "rita", "stay open to hana: Teams/Payroll") // as it would have under its old name
+	o.hana.want(200, "GET", "pages/Teams/Payroll/May", "")
 }
 
 func TestMoveIntoClosedFolder(t *testing.T) {
@@ -147,11 +147,12 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 	o.hana.create("Other", "![](logo.png)")
 	old := o.hana.create("Notes", "![](scan.png) ![](logo.png)")
 	move := `{"from": "Notes", "to": "HR/Notes"`
-	o.hana.want(409, "POST", "move", move+"}", `keep their readers: logo.png and scan.png"`)
+	o.hana.want(409, "POST", "move", move+"}", `keep their readers: logo.png"`)
+	o.hana.want(409, "POST", "move", move+`, "attachments": false}`, `keep their readers: logo.png and scan.png"`)
 	o.rita.want(200, "GET", "pages/Notes?rev="+old, "")
 
-	o.root.want(201, "POST", "move", move+`, "confirm": true, "attachments": true}`, `"files":1`)
-	o.hana.want(200, "GET", "/HR/Notes", "", `src="/-/files/HR/scan.png"`, `src="/-/files/logo.png"`)
+	o.root.want(201, "POST", "move", move+`, "confirm": true}`, `"files":1`)
+	o.hana.want(200, "GET", "/HR/Notes", "", `src="/-/files/HR/Notes/scan.png"`, `src="/-/files/logo.png"`)
 	o.hana.want(200, "GET", "pages/Notes?rev="+old, "")
 	o.rita.want(404, "GET", "pages/Notes?rev="+old, "")
 	o.rita.lacks("recent", "HR/")

@@ -161,7 +161,7 @@ func TestDialogKeepsACopiedRule(t *testing.T) {
 	o.operator.restrict("Dept", "@dept", "@dept")
 	o.operator.restrict("Dept/Payroll", "@payroll", "@payroll")
 	o.hana.create("Dept/Payroll/May", "text")
-	o.root.move("Dept/Payroll", "Dept/Pay")
+	o.root.want(201, "POST", "move", `{"from": "Dept/Payroll", "to": "Dept/Pay", "with_rule": false, "confirm": true}`)
 	question := o.root.sendDialog(409, "Dept/Pay", "add=ted&level=write", "Dept/Pay/May")
 	o.root.want(200, "POST", dialogOf("Dept/Pay"), formIn(question).Encode(), `value="partial" selected`)
 	o.root.want(200, "GET", "access/check?page=Dept/Pay", "", `"readers":["hana","root","ted"],"writers":["hana","root","ted"]`)
@@ -191,8 +191,8 @@ func TestFilesFollowARenameInTheBrowser(t *testing.T) {
 	o.hana.want(303, "POST", "/Book", "action=undo&rev="+found(t, `saved=(\w+)`, undo))
 	o.rita.want(200, "GET", "/-/files/Manual/a.png", "")
 
-	o.hana.want(200, "POST", "move", `{"from": "Manual", "to": "Text", "dry_run": true}`, `"left":["Manual/a.png"]`, "stay behind")
-	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "with_files": true, "confirm": true}`, `"files":1`,
+	o.hana.want(200, "POST", "move", `{"from": "Manual", "to": "Text", "with_files": false, "dry_run": true}`, `"left":["Manual/a.png"]`, "stay behind")
+	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "confirm": true}`, `"files":1`,
 		"other pages lose the files Manual/a.png")
 	o.rita.want(404, "GET", "/-/files/Guide/a.png", "")
 }
@@ -204,18 +204,18 @@ func TestRuleFollowsARename(t *testing.T) {
 	o.hana.create("Team/Plan", "text")
 	o.operator.restrict("Salaries", "hana", "hana")
 	o.hana.want(200, "GET", "/Salaries?move", "", `name="rule" checked`)
-	o.hana.want(409, "POST", "/Salaries", "action=move&to=Pay", "rita", `name="rule">`)
-	o.hana.want(409, "POST", "/Salaries", "action=move&to=Team&rule=on", "what is there already")
-	o.hana.want(303, "POST", "/Salaries", "action=move&to=Pay&rule=on")
+	o.hana.want(409, "POST", "/Salaries", "action=move&to=Pay&offers_rule=on", "rita", `name="rule">`)
+	o.hana.want(409, "POST", "/Salaries", "action=move&to=Team", "rita and new users would gain") // its rule would also hold for Team/Plan
+	o.hana.want(303, "POST", "/Salaries", "action=move&to=Pay")
 	o.rita.want(404, "GET", "/Pay", "")
 
 	o.hana.create("HR/Offer", "text")
 	o.hana.create("HR/Gone", "text")
 	o.hana.want(200, "DELETE", "pages/HR/Gone?base=current", "")
 	o.operator.restrict("HR/Offer", "users", "hana")
-	o.hana.want(409, "POST", "move", `{"from": "HR/Offer", "to": "HR/Job", "with_rule": true}`, "would lose")
-	o.root.want(409, "POST", "move", `{"from": "HR/Offer", "to": "HR/Gone", "with_rule": true}`, "would lose")
-	o.root.want(201, "POST", "move", `{"from": "HR/Offer", "to": "HR/Job", "with_rule": true}`, `"rules":["HR/Job"]`)
+	o.hana.want(409, "POST", "move", `{"from": "HR/Offer", "to": "HR/Job", "with_rule": false}`, "would lose")
+	o.root.want(409, "POST", "move", `{"from": "HR/Offer", "to": "HR/Gone"}`, "rita and new users can then also read the revisions of what has stood at HR/Gone")
+	o.hana.want(201, "POST", "move", `{"from": "HR/Offer", "to": "HR/Job"}`, `"rules":["HR/Job"]`)
 	o.rita.want(200, "GET", "/HR/Job", "")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -68,6 +69,9 @@ func (h *Handler) gitPush(c route.Call) error {
 	}
 	limit.FreeBody(c.R)
 	by := gitmain.Pusher{CheckWrite: p.CheckWrite, Readers: h.Readers.For(p)}
+	by.Finish = func(ctx context.Context, arrived rename.Arrived) ([]string, error) {
+		return rename.Finish(ctx, h.For(p).Catalog.WithLinks(), arrived)
+	}
 	h.git.Receive(c.W, c.R, func(ctx context.Context, tip storage.Hash, pack io.Reader, report func(string)) error {
 		return h.main.Push(ctx, by, tip, pack, report)
 	})

@@ -402,14 +402,16 @@ func (f closedFolder) Compare(from, to string) (change authz.ReaderChange) {
 	return change
 }
 
-func (f closedFolder) HasRules() bool                     { return f != "" }
-func (closedFolder) MayCarry(_, _, _ string) bool         { return true }
-func (closedFolder) Readers(string) []string              { return nil }
-func (closedFolder) Folders() []string                    { return nil }
-func (closedFolder) Follow(_, _ string) ([]string, error) { return nil, nil }
-func (closedFolder) Narrow(_, _ string) error             { return nil }
-func (closedFolder) Keep(_, _ string) (bool, error)       { return false, nil }
-func (closedFolder) Save(context.Context) error           { return nil }
+func (f closedFolder) HasRules() bool                         { return f != "" }
+func (closedFolder) MayCarry(_, _, _ string) bool             { return true }
+func (closedFolder) Readers(string) []string                  { return nil }
+func (closedFolder) Folders() []string                        { return nil }
+func (closedFolder) IsVacated(string) bool                    { return false }
+func (closedFolder) NewReaders(string) []string               { return nil }
+func (closedFolder) Narrow(_, _ string) error                 { return nil }
+func (closedFolder) Follow(_, _ string, _ bool) (bool, error) { return false, nil }
+func (closedFolder) Vacate(context.Context, []string) error   { return nil }
+func (closedFolder) Save(context.Context) error               { return nil }
 
 func (f closedFolder) Writers() authz.Writers      { return f }
 func (f closedFolder) Widens(from, to string) bool { return f.holds(from) && !f.holds(to) }

@@ -25,6 +25,9 @@ func (g gate) BeforeSave(ctx context.Context, drafts []storage.Draft) error {
 	if err != nil || len(s.rules) == 0 {
 		return err
 	}
+	if err := g.retireVacated(ctx, s, drafts); err != nil {
+		return err
+	}
 	var names []string
 	for _, d := range drafts {
 		if d.Kind == storage.KindPush { // its pack may hold any page

@@ -21,6 +21,20 @@ type Rule struct {
 	Write Condition `json:"write,omitempty"`
 	// Own is false if the rule of the parent folder holds as well.
 	Own bool `json:"own,omitempty"`
+	// AlsoRead and AlsoWrite are entries that a rule without Own adds to the rule of the parent folder.
+	AlsoRead  []string `json:"also_read,omitempty"`
+	AlsoWrite []string `json:"also_write,omitempty"`
+	// IsVacated says that a move has taken all pages and files away. The rule's readers still get their old addresses,
+	// revisions and comments. Whatever is saved there later falls under [Rule.Retired].
+	IsVacated bool `json:"vacated,omitempty"`
+}
+
+// Addition returns the rule that follows the parent folder, and also admits some readers and writers.
+//
+// Its lists shut out nobody. They are there because a rule without lists is a removed one, and so that a node of release
+// 0.8.0, which ignores the additions, can remove it.
+func Addition(readers, writers []string) Rule {
+	return Rule{Read: Condition{{Everyone}}, Write: Condition{{Everyone}}, AlsoRead: readers, AlsoWrite: writers}
 }
 
 // Condition is met by whoever matches an entry of each list. Entries are Everyone, Users, and IDs.
@@ -45,18 +59,90 @@ func (c Condition) MetBy(is []string) bool {
 	return true
 }
 
+// isEveryone reports whether the condition is just the list that shuts out nobody.
+func (c Condition) isEveryone() bool { return len(c) == 1 && slices.Equal(c[0], []string{Everyone}) }
+
+// or returns the condition that some entries meet as well.
+func (c Condition) or(entries []string) Condition {
+	var wider Condition
+	for _, list := range c {
+		wider = append(wider, slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, entries)))))
+	}
+	return wider
+}
+
 func (r Rule) narrow(other Rule, _ bool) Rule { return r.And(other) }
 
 // And returns the rule that gives only what both give.
 func (r Rule) And(other Rule) Rule {
-	return Rule{r.Read.And(other.Read), r.Write.And(other.Write), r.Own && other.Own}
+	both := Rule{Read: r.Read.And(other.Read), Write: r.Write.And(other.Write), Own: r.Own && other.Own}
+	both.IsVacated = r.IsVacated || other.IsVacated
+	if r.Adds() && other.Adds() {
+		both.AlsoWrite = common(r.AlsoWrite, other.AlsoWrite)
+		both.AlsoRead = common(r.Added(), other.Added())
+	}
+	return both
+}
+
+func common(a, b []string) (both []string) {
+	for _, entry := range a {
+		if slices.Contains(b, entry) {
+			both = append(both, entry)
+		}
+	}
+	return both
+}
+
+// Adds reports whether the rule adds entries to that of the parent folder.
+func (r Rule) Adds() bool { return !r.Own && !r.Removed() && len(r.AlsoRead)+len(r.AlsoWrite) > 0 }
+
+// Added returns the readers and writers whom the rule adds to that of the parent folder.
+func (r Rule) Added() []string {
+	if !r.Adds() {
+		return nil
+	}
+	return slices.Concat(r.AlsoRead, r.AlsoWrite)
+}
+
+// Retired returns the rule that shuts out the same people, but admits nobody beyond the parent folder.
+func (r Rule) Retired() Rule {
+	if r.Read.isEveryone() && r.Write.isEveryone() {
+		return Rule{}
+	}
+	return Rule{Read: r.Read, Write: r.Write}
+}
+
+// Under returns the rights that a rule gives in a folder whose parent is governed by inherited.
+func (r Rule) Under(inherited Rule) Rule {
+	if r.IsVacated {
+		retired := r.Retired().Under(inherited)
+		r.IsVacated = false
+		return Rule{Read: r.Under(inherited).Read, Write: retired.Read.And(retired.Write)}
+	}
+	if r.Own {
+		return Rule{Read: r.Read, Write: r.Write, Own: true}
+	}
+	rights := Rule{Read: inherited.Read, Write: inherited.Write}
+	if r.Adds() {
+		if len(r.AlsoRead) > 0 { // the parent's writers may include these readers, who could not read there
+			rights.Write = rights.Write.And(rights.Read)
+		}
+		rights.Read, rights.Write = rights.Read.or(r.Added()), rights.Write.or(r.AlsoWrite)
+	}
+	if !r.Read.isEveryone() {
+		rights.Read = rights.Read.And(r.Read)
+	}
+	if !r.Write.isEveryone() {
+		rights.Write = rights.Write.And(r.Write)
+	}
+	return rights
 }
 
 // Removed reports whether the folder has no rule of its own.
 func (r Rule) Removed() bool { return len(r.Read) == 0 }
 
 // Entries returns all whom a rule names.
-func (r Rule) Entries() []string { return slices.Concat(r.Read.And(r.Write)...) }
+func (r Rule) Entries() []string { return append(slices.Concat(r.Read.And(r.Write)...), r.Added()...) }
 
 // ShownFolder returns the name of a folder for people, who write the whole wiki as "/".
 func ShownFolder(folder string) string { return cmp.Or(folder, "/") }
@@ -64,11 +150,9 @@ func ShownFolder(folder string) string { return cmp.Or(folder, "/") }
 // indexRules fills governing.
 func (s *State) indexRules() {
 	for _, folder := range slices.Sorted(maps.Keys(s.rules)) { // parents first
-		if r := s.rules[folder]; r.Own {
-			s.governing[folder] = r
-		} else if !r.Removed() {
+		if r := s.rules[folder]; !r.Removed() {
 			_, inherited := s.RuleOf(folder)
-			s.governing[folder] = r.And(inherited)
+			s.governing[folder] = r.Under(inherited)
 		}
 	}
 }

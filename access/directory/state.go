@@ -33,6 +33,7 @@ type State struct {
 	UpdateFactor   Updater[SecondFactor]
 	updateSettings Updater[Settings]
 	updateSharing  Updater[Sharing]
+	updateRule     Updater[Rule]
 
 	users     map[string]User // without removed ones, as are tokens and groups
 	passwords map[string]Password

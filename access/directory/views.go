@@ -60,6 +60,7 @@ func (t *tables) index() *State {
 	s.standings, s.UpdateStanding = t.standings.valuesWith(early), t.standings.updater()
 	s.factors, s.UpdateFactor = t.factors.values(), t.factors.updater()
 	s.Guarded = len(t.activations.current)+len(t.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
+	s.updateRule = t.rules.updater()
 	for key, r := range t.rules.valuesWith(early) {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}

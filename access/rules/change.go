@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
@@ -19,9 +20,8 @@ type Change struct {
 	Before, After authz.Rulebook
 	// Gain and Lose name who gets and loses the right to read the folder; see [authz.ReaderChange].
 	Gain, Lose []string
-	// StillPublic and StillForUsers are the folders below it whose own rules go on admitting visitors, or all users,
-	// although the change shuts those out.
-	StillPublic, StillForUsers []string
+	// StillOpen are the folders below it whose own rules go on admitting some of Lose, who are StillReading.
+	StillOpen, StillReading []string
 	// NeedsTokens is whether programs may no longer register without a token.
 	NeedsTokens bool
 	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
@@ -32,6 +32,7 @@ type Change struct {
 	rule     directory.Rule
 	version  string // of the rule that it was derived from; empty if it replaces any
 	warnings []string
+	follows  bool // the folder goes on following its parent, and the rule is stored as the difference
 }
 
 var errChanged = api.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
@@ -55,6 +56,9 @@ func (svc *Service) planIn(s policy, by authz.Principal, name string, fill func(
 		return nil, err
 	}
 	c.keepOwner(s)
+	if c.follows {
+		c.rule = s.asDifference(folder, c.rule)
+	}
 	if err := s.checkOwnersRule(by, folder, c.rule); err != nil {
 		return nil, err
 	}
@@ -70,18 +74,23 @@ func (svc *Service) planIn(s policy, by authz.Principal, name string, fill func(
 	return c, nil
 }
 
-// noteWiderRules fills StillPublic and StillForUsers. Sharing a page with one person copies the rule above it, and
-// people do not expect that copy to stay behind.
+// noteWiderRules fills StillOpen and StillReading. Whoever shuts people out of a folder expects that to hold for all in it.
 func (c *Change) noteWiderRules(next policy, before, after directory.Condition) {
-	loses := func(is []string) bool { return before.MetBy(is) && !after.MetBy(is) }
+	if len(c.Lose) == 0 {
+		return
+	}
 	for _, folder := range next.RulesIn(c.Folder) {
-		readers := next.EffectiveRule(folder).Read
-		switch {
-		case !c.by.CanRead(folder):
-		case loses(visitor()) && readers.MetBy(visitor()):
-			c.StillPublic = append(c.StillPublic, folder)
-		case loses(newUser()) && readers.MetBy(newUser()):
-			c.StillForUsers = append(c.StillForUsers, folder)
+		if !c.by.CanRead(folder) || next.Rule(folder).IsVacated {
+			continue
+		}
+		people := next.gainers(after, before.And(next.EffectiveRule(folder).Read))
+		if len(people) > 0 {
+			c.StillOpen = append(c.StillOpen, folder)
+		}
+		for _, who := range people {
+			if !slices.Contains(c.StillReading, who) {
+				c.StillReading = append(c.StillReading, who)
+			}
 		}
 	}
 }
@@ -126,8 +135,8 @@ func (svc *Service) PlanRemoval(by authz.Principal, folder string) (*Change, err
 	})
 }
 
-// IsRemoval reports whether the folder will follow its parent.
-func (c *Change) IsRemoval() bool { return c.rule.Removed() }
+// IsRemoval reports whether somebody has asked to remove the rule.
+func (c *Change) IsRemoval() bool { return c.rule.Removed() && !c.follows }
 
 // Save writes the rule.
 func (c *Change) Save(ctx context.Context) (shown api.Rule, err error) {
@@ -139,17 +148,21 @@ func (c *Change) Save(ctx context.Context) (shown api.Rule, err error) {
 		if err := s.checkOwnersRule(c.by, c.Folder, c.rule); err != nil { // others may have taken the room since the plan
 			return err
 		}
-		if c.IsRemoval() {
+		if !c.IsRemoval() {
+			shown = s.describeStored(c.Folder, c.rule).Rule
+			shown.Warnings = c.warnings
+		}
+		switch isNew := s.Rule(c.Folder).Removed(); {
+		case c.rule.Removed() && isNew: // a dialog without changes
+			return nil
+		case c.rule.Removed():
 			why := audit.Note(c.by.Identity, "removed the rule for %s", directory.ShownFolder(c.Folder))
 			return svc.dir.PutRule(ctx, c.Folder, c.rule, why)
-		}
-		if s.Rule(c.Folder).Removed() {
+		case isNew:
 			if err := directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules); err != nil {
 				return err
 			}
 		}
-		shown = s.describeRule(c.Folder, c.rule).Rule
-		shown.Warnings = c.warnings
 		return svc.putRule(ctx, s, c.by.Identity, c.Folder, c.rule)
 	})
 	return shown, err

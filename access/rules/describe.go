@@ -30,6 +30,31 @@ func (s policy) describeRule(folder string, r directory.Rule) Description {
 	return Description{Rule: text, Readers: s.audienceOf(s.simplified(r.Read)), Writers: s.audienceOf(s.simplified(r.Write))}
 }
 
+// describeStored describes the rights that a folder has with a stored rule.
+func (s policy) describeStored(folder string, r directory.Rule) Description {
+	rights := r.Under(s.inheritedBy(folder))
+	if r.Adds() || r.IsVacated { // nobody has written these lists
+		rights.Read, rights.Write = s.simplified(rights.Read), s.simplified(rights.Write)
+	}
+	shown := s.describeRule(folder, rights)
+	shown.IsVacated = r.IsVacated
+	if r.Adds() {
+		shown.Adds = slices.Compact(s.describeList(r.Added()))
+	}
+	return shown
+}
+
+// inheritedBy returns the stored rights of the folder in which a folder lies.
+func (s policy) inheritedBy(folder string) directory.Rule {
+	if folder == "" {
+		return directory.Rule{}
+	}
+	_, r := s.RuleOf(parentOf(folder))
+	return r
+}
+
+func parentOf(folder string) string { return folder[:max(0, strings.LastIndexByte(folder, '/'))] }
+
 func (s policy) audienceOf(c directory.Condition) Audience {
 	if len(c) == 0 {
 		return Audience{{directory.Everyone}}

@@ -40,6 +40,17 @@ func (s policy) levelOf(r directory.Rule, entry string) Level {
 	return LevelNone
 }
 
+// namedLevel returns the level for which all lists of a rule have an entry, or LevelNone.
+func namedLevel(r directory.Rule, entry string) Level {
+	switch is := []string{entry}; {
+	case !r.Read.MetBy(is):
+		return LevelNone
+	case r.Write.MetBy(is):
+		return LevelWrite
+	}
+	return LevelRead
+}
+
 // withLevel returns a rule in which an entry gives a level by itself. The rule comes from [policy.editable].
 func withLevel(r directory.Rule, entry string, level Level) directory.Rule {
 	if level != LevelPartial {

@@ -24,6 +24,7 @@ type cache struct {
 	version        uint64
 	isOpen         bool                    // see [Config]
 	enforced       func() *directory.State // see withDefault
+	retired        func() policy           // see withRetiredRules
 	principals     *lru.Cache[Caller, authz.Principal]
 	changes        *lru.Cache[[2]string, authz.ReaderChange] // by the folders of two rules
 	entriesOfUsers func() map[string][]string                // see indexEntries
@@ -31,7 +32,7 @@ type cache struct {
 }
 
 func newCache(s *directory.State, isOpen bool) *cache {
-	return &cache{
+	c := &cache{
 		version:        s.Version,
 		isOpen:         isOpen,
 		enforced:       sync.OnceValue(func() *directory.State { return withDefault(s, isOpen) }),
@@ -40,6 +41,17 @@ func newCache(s *directory.State, isOpen bool) *cache {
 		entriesOfUsers: sync.OnceValue(func() map[string][]string { return indexEntries(s) }),
 		mixedGroups:    sync.OnceValue(func() map[string]bool { return indexMixedGroups(s) }),
 	}
+	c.retired = sync.OnceValue(policy{s, c}.withRetiredRules)
+	return c
+}
+
+// withRetiredRules returns the policy under which text arrives at a name: a save first retires the vacated rules there.
+func (s policy) withRetiredRules() policy {
+	retired := s.RetiredRules()
+	if len(retired) == 0 {
+		return s
+	}
+	return s.withRules(retired)
 }
 
 // withDefault returns the rules that this node enforces for all but visitors at its own machine: where none is stored,

@@ -32,7 +32,7 @@ func TestPlannedRulesStayInTheirRulebook(t *testing.T) {
 	a.Restrict("Crew", "ann,bob")
 	operator := authz.Credentials{Operator: true}.Principal()
 	planning, other := Got(a.Rules.Rulebook(operator)), Got(a.Rules.Rulebook(operator))
-	Got(planning.Follow("Pay", "Crew/Pay"))
+	Got(planning.Follow("Pay", "Crew/Pay", false))
 	planned, present := planning.Compare("Pay/List", "Crew/Pay/List"), other.Compare("Pay/List", "Crew/Pay/List")
 	if len(planned.Gain) != 0 || !slices.Equal(present.Gain, []string{"bob"}) {
 		t.Errorf("with the plan %+v, and without %+v", planned, present)

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 )
 
-// rulebook implements [authz.Rulebook]. The rules that it writes lack Own, so they only narrow; see Keep for the exception.
+// rulebook implements [authz.Rulebook].
 type rulebook struct {
 	service *Service
 	by      authz.Principal
@@ -58,7 +58,7 @@ func (b *rulebook) MayCarry(user, from, to string) bool {
 func (b *rulebook) Compare(from, to string) authz.ReaderChange {
 	s := b.future
 	fromFolder, before := s.RuleOf(from)
-	toFolder, after := s.RuleOf(to)
+	toFolder, after := s.retired().RuleOf(to)
 	folders := [2]string{fromFolder, toFolder}
 	change := authz.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
 	if fromFolder == toFolder {
@@ -67,13 +67,13 @@ func (b *rulebook) Compare(from, to string) authz.ReaderChange {
 	if known, found := s.changes.Get(folders); found {
 		return changeKnownTo(b.by, known)
 	}
-	change.Gain, change.Lose = s.newReaders(from, s, to), s.gainers(after.Read, before.Read)
+	change.Gain, change.Lose = s.newReaders(from, s.retired(), to), s.gainers(after.Read, before.Read)
 	s.changes.Put(folders, change, 1+len(change.Gain)+len(change.Lose))
 	return changeKnownTo(b.by, change)
 }
 
 func (b *rulebook) Readers(name string) []string {
-	_, r := b.future.RuleOf(name)
+	_, r := b.future.retired().RuleOf(name)
 	return knownTo(b.by, b.future.readersOf(r.Read))
 }
 
@@ -81,62 +81,44 @@ func (b *rulebook) Folders() []string {
 	return slices.DeleteFunc(b.future.RulesIn(""), func(folder string) bool { return !b.by.Reads.Has(folder) })
 }
 
-func (b *rulebook) Follow(from, to string) (copies []string, err error) {
-	if from == "" || len(b.future.RulesIn(to)) > 0 {
-		return nil, nil
-	}
-	copied := map[string]directory.Rule{}
-	for _, source := range b.present.RulesIn(from) {
-		if !b.by.Reads.Has(source) {
-			continue
-		}
-		folder := to + source[len(from):]
-		if err := b.checkReserve(folder); err != nil && b.present.Sharing.Personal { // otherwise folders move as they always have
-			return nil, err
-		}
-		if err := b.plan(folder, b.present.Rule(source), source); err != nil {
-			return nil, err
-		}
-		copies = append(copies, folder)
-		copied[folder] = b.planned[folder].rule
-	}
-	if len(copies) > 0 {
-		b.future = b.future.withRules(copied)
-	}
-	return copies, nil
-}
+func (b *rulebook) IsVacated(folder string) bool { return b.present.Rule(folder).IsVacated }
 
-func (b *rulebook) Keep(from, to string) (planned bool, err error) {
-	r := b.present.Rule(from)
-	if r.Removed() || !b.present.Rule(to).Removed() {
+func (b *rulebook) Follow(from, to string, onlyNarrows bool) (planned bool, err error) {
+	r, there := b.future.Rule(from), b.future.Rule(to)
+	r.IsVacated = false
+	if onlyNarrows || !b.mayWiden(from, to, r) {
+		r = r.Retired()
+	}
+	isChosen := (there.Own || there.Adds()) && !there.IsVacated
+	if r.Removed() || isChosen {
 		return false, nil
 	}
-	if err := b.checkReserve(to); err != nil {
-		return false, err
+	if there.Removed() && b.present.Sharing.Personal { // owners can make rules, and each rename leaves one behind
+		if err := b.checkReserve(to); err != nil {
+			return false, err
+		}
 	}
-	if err := b.plan(to, r, from); err != nil {
-		return false, err
-	}
-	mayWiden, err := b.mayWiden(to, r)
-	if err != nil {
-		return false, err
-	}
-	r.Own = r.Own && mayWiden
-	b.planned[to] = plannedRule{r, from}
-	b.future = b.future.withRules(map[string]directory.Rule{to: r})
-	return true, nil
+	return true, b.plan(to, r, from)
+}
+
+// mayWiden reports whether a rule may admit people beyond its new folder. An owner chooses the rules of a personal folder
+// and no others, so a rule crosses that folder's border whole only if the mover could set it.
+func (b *rulebook) mayWiden(from, to string, r directory.Rule) bool {
+	before, _ := b.present.OwnerOf(from)
+	after, _ := b.present.OwnerOf(to)
+	return !b.by.Accounts || before == after || b.present.checkOwnersRule(b.by, to, r) == nil
+}
+
+func (b *rulebook) NewReaders(name string) []string {
+	return knownTo(b.by, b.present.newReaders(name, b.future, name))
 }
 
 func (b *rulebook) Narrow(from, to string) error {
 	if err := b.checkReserve(to); err != nil {
 		return err
 	}
-	readers := b.present.Rule(from).Read
-	if err := b.plan(to, directory.Rule{Read: readers, Write: readers}, from); err != nil {
-		return err
-	}
-	b.future = b.future.withRules(map[string]directory.Rule{to: b.planned[to].rule})
-	return nil
+	readers := b.present.EffectiveRule(from).Read
+	return b.plan(to, directory.Rule{Read: readers, Write: readers}, from)
 }
 
 // checkReserve keeps the last rules for admins. Each rename leaves one behind, so an editor could take them all.
@@ -147,15 +129,6 @@ func (b *rulebook) checkReserve(folder string) error {
 	return b.present.checkRoomOfEditors(folder)
 }
 
-// mayWiden reports whether a rename may give a name more readers than it has. That would open what was deleted there.
-func (b *rulebook) mayWiden(name string, r directory.Rule) (bool, error) {
-	if b.present.checkOwnersRule(b.by, name, r) != nil || b.service.cfg.EverHeld == nil {
-		return false, nil
-	}
-	held, err := b.service.cfg.EverHeld(name)
-	return !held, err
-}
-
 func (b *rulebook) plan(folder string, r directory.Rule, source string) error {
 	if _, err := b.service.cfg.ParseFolder(folder); err != nil {
 		return err
@@ -163,9 +136,9 @@ func (b *rulebook) plan(folder string, r directory.Rule, source string) error {
 	if b.planned == nil {
 		b.planned = map[string]plannedRule{}
 	}
-	r.Own = false
 	b.planned[folder] = plannedRule{r, source}
-	return directory.CheckRoom(directory.FullOfRules, b.present.RuleCount()+len(b.planned)-1, directory.MaxRules)
+	b.future = b.future.withRules(map[string]directory.Rule{folder: r})
+	return directory.CheckRoom(directory.FullOfRules, b.future.RuleCount()-1, max(directory.MaxRules, b.present.RuleCount()))
 }
 
 // Save keeps a rule in force that was set since the plan was made.
@@ -181,6 +154,25 @@ func (b *rulebook) Save(ctx context.Context) error {
 			}
 			why := audit.Note(b.by.Identity, "copied the rule for %s to %s, with a move", directory.ShownFolder(p.source), folder)
 			if err := b.service.dir.PutRule(ctx, folder, p.rule, why); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// Vacate leaves out the rules of personal folders and of their parent, which belong to an account and to the setting.
+func (b *rulebook) Vacate(ctx context.Context, folders []string) error {
+	return b.service.change(func(now policy) error {
+		for _, folder := range folders {
+			r := now.Rule(folder)
+			personal, _ := now.OwnerOf(folder)
+			if r.Removed() || r.IsVacated || folder == personal || folder == now.Sharing.Parent {
+				continue
+			}
+			r.IsVacated = true
+			why := audit.Note(b.by.Identity, "marked the rule for %s as that of an old name, with a move", folder)
+			if err := b.service.dir.PutRule(ctx, folder, r, why); err != nil {
 				return err
 			}
 		}

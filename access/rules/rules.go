@@ -51,7 +51,7 @@ func (svc *Service) Describe() ([]Description, error) {
 	return read(svc, func(s policy) ([]Description, error) {
 		var all []Description
 		for _, folder := range s.RulesIn("") {
-			shown := s.describeRule(folder, s.EffectiveRule(folder))
+			shown := s.describeStored(folder, s.Rule(folder))
 			if r := s.Rule(folder); !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
 				copied, err := svc.dir.IsCopiedRule(folder, r)
 				if err != nil {
@@ -84,17 +84,15 @@ func (svc *Service) ClosesAtNextUser() (bool, error) {
 func (svc *Service) ShutOutVisitors(ctx context.Context, by authz.Identity) (closed []string, err error) {
 	err = svc.change(func(s policy) error {
 		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
-			_, r := s.RuleOf(folder)
-			if !r.Read.MetBy(visitor()) {
+			_, rights := s.RuleOf(folder)
+			if !rights.Read.MetBy(visitor()) {
 				continue
 			}
-			r.Read, r.Own = directory.Condition{{directory.Users}}, true
-			if r.Write.MetBy(visitor()) {
-				r.Write = r.Read
-			}
+			r := withoutVisitors(s.Rule(folder), rights)
 			if err := svc.putRule(ctx, s, by, folder, r); err != nil {
 				return err
 			}
+			s = s.withRules(map[string]directory.Rule{folder: r}) // for the folders that follow it
 			closed = append(closed, directory.ShownFolder(folder))
 		}
 		return nil
@@ -102,8 +100,27 @@ func (svc *Service) ShutOutVisitors(ctx context.Context, by authz.Identity) (clo
 	return closed, err
 }
 
+// withoutVisitors returns a stored rule that gives to users what it has given to everyone. rights are what it gives.
+func withoutVisitors(stored, rights directory.Rule) directory.Rule {
+	if stored.Adds() {
+		replace := func(entry string) string {
+			if entry == directory.Everyone {
+				return directory.Users
+			}
+			return entry
+		}
+		stored.AlsoRead, stored.AlsoWrite = api.Map(stored.AlsoRead, replace), api.Map(stored.AlsoWrite, replace)
+		return stored
+	}
+	r := directory.Rule{Read: directory.Condition{{directory.Users}}, Write: rights.Write, Own: true, IsVacated: stored.IsVacated}
+	if r.Write.MetBy(visitor()) {
+		r.Write = r.Read
+	}
+	return r
+}
+
 func (svc *Service) putRule(ctx context.Context, s policy, by authz.Identity, folder string, r directory.Rule) error {
-	shown := s.describeRule(folder, r)
+	shown := s.describeStored(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 

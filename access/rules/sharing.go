@@ -27,9 +27,12 @@ type Sharing struct {
 	Others          []Party // whom it could name: no admins
 	// Own is whether the folder has a rule. Without it, Inherited would govern.
 	Own       bool
+	Follows   bool // its rule only changes Inherited
 	Inherited Description
 	Below     []string // the folders in it that have rules of their own
 	Version   string   // changes with the rule
+	// Only asks for a rule that no longer follows the folder above.
+	Only bool
 	// IsPersonal is whether it is a personal folder, and not just in one.
 	IsPersonal bool
 }
@@ -48,10 +51,11 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
 		personal, _ := s.OwnerOf(folder)
+		shown.Follows = shown.Own && !s.Rule(folder).Own
 		shown.IsPersonal = folder != "" && folder == personal
 		shown.Inherited = s.describeRule(withDefault(&directory.State{}, s.isOpen).RuleOf(""))
 		if folder != "" {
-			shown.Inherited = s.describeRule(s.enforced().RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
+			shown.Inherited = s.describeRule(s.enforced().RuleOf(parentOf(folder)))
 		}
 		named := r.Entries()
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
@@ -133,8 +137,48 @@ func (sharing Sharing) fill(s policy, c *Change) error {
 		}
 	}
 	c.rule = s.editable(r)
+	c.follows = c.Folder != "" && !sharing.Only && !s.Rule(c.Folder).Own
 	if slices.ContainsFunc(c.rule.Read, func(list []string) bool { return len(list) > directory.MaxNamed }) {
 		return errListLength("add")
 	}
 	return nil
+}
+
+// asDifference returns the rule to store so that a folder gives the wanted rights now, and still follows its parent:
+// whoever is taken off the parent later loses the folder too, unless it names them. The result is the removed rule if
+// the parent gives just these rights.
+func (s policy) asDifference(folder string, wanted directory.Rule) directory.Rule {
+	_, inherited := s.enforced().RuleOf(parentOf(folder))
+	var readers, writers []string
+	for _, entry := range slices.Compact(slices.Sorted(slices.Values(wanted.Entries()))) {
+		level := namedLevel(wanted, entry)
+		if level == LevelNone || s.isInherited(entry, level, inherited) && !slices.Contains(s.Rule(folder).Added(), entry) {
+			continue
+		}
+		if level == LevelWrite {
+			writers = append(writers, entry)
+		} else {
+			readers = append(readers, entry)
+		}
+	}
+	r := directory.Addition(readers, writers)
+	given := r.Under(inherited)
+	moreRead := s.gainers(wanted.Read, given.Read)
+	moreWrite := s.gainers(wanted.Read.And(wanted.Write), given.Read.And(given.Write))
+	switch {
+	case len(moreRead) > 0:
+		r.Read, r.Write = wanted.Read, wanted.Write
+	case len(moreWrite) > 0:
+		r.Write = wanted.Write
+	case !r.Adds():
+		return directory.Rule{}
+	}
+	return r
+}
+
+// isInherited reports whether an entry has a level from the rule of the parent folder. A user or group has it only if
+// that rule names them: somebody who is added by name must stay when all users are shut out.
+func (s policy) isInherited(entry string, level Level, inherited directory.Rule) bool {
+	isNamed := entry == directory.Everyone || entry == directory.Users || slices.Contains(inherited.Entries(), entry)
+	return isNamed && s.levelOf(s.editable(inherited), entry).Includes(level)
 }

@@ -42,7 +42,7 @@ func (w writers) Widens(from, to string) bool {
 func (b *rulebook) CompareWriters(from, to string) authz.ReaderChange {
 	s := b.future
 	fromFolder, before := s.RuleOf(from)
-	toFolder, after := s.RuleOf(to)
+	toFolder, after := s.retired().RuleOf(to)
 	change := authz.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
 	if fromFolder == toFolder {
 		return change

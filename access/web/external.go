@@ -45,8 +45,6 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 	if err != nil {
 		return outcome{}, err
 	}
-	// A rule of its own would keep the page open to visitors when the admin closes the wiki afterwards.
-	needsRule := present.Own || !present.Visitors.Includes(level) || hasOtherLevels(form, present)
 	wanted.Parties = append(wanted.Parties, rules.Party{Name: person.Login, Level: level})
 	preview, err := h.Rules.PlanInvitation(by, folder, wanted, person.Login, terms.Role)
 	if err != nil {
@@ -61,12 +59,7 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 	if err := h.inviteOne(c, person, terms, &invited); err != nil {
 		return outcome{}, err
 	}
-	var done outcome
-	if needsRule {
-		done, err = h.nameInvitee(c, form, folder, wanted)
-	} else {
-		done.Notes = []i18n.Message{i18n.Format("no rule names %s yet; once the wiki is closed, add them here again", person.Login)}
-	}
+	done, err := h.nameInvitee(c, form, folder, wanted)
 	if err != nil { // an error page would lose the link
 		done = outcome{Notes: []i18n.Message{i18n.Format("%s is invited, but the rule is unchanged: %v", person.Login, err)}}
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 
@@ -34,11 +35,14 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 	if err != nil {
 		return api.Rule{}, err
 	}
+	if err := h.checkSpelling(c, change); err != nil {
+		return api.Rule{}, err
+	}
 	gains, err := h.gainNotes(c, change)
 	if err != nil {
 		return api.Rule{}, err
 	}
-	rule, notes, err := h.apply(c, change, choices{moveFiles: request.Attachments, openFiles: request.OpenFiles})
+	rule, notes, err := h.apply(c, change, choices{moveFiles: !api.IsOff(request.Attachments), openFiles: request.OpenFiles})
 	rule.Warnings = append(rule.Warnings, api.Map(slices.Concat(gains, h.lockOutNotes(change), notes), i18n.Message.String)...)
 	return rule, err
 }
@@ -53,7 +57,7 @@ func (h *Handler) removeRule(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	rule, notes, err := h.apply(c, change, choices{})
+	rule, notes, err := h.apply(c, change, choices{moveFiles: true})
 	if err != nil {
 		return err
 	}
@@ -86,14 +90,23 @@ func (h *Handler) lockOutNotes(change *rules.Change) []i18n.Message {
 }
 
 // widerRuleNotes names the folders that a narrower rule does not close.
-func widerRuleNotes(change *rules.Change) (notes []i18n.Message) {
-	if len(change.StillPublic) > 0 {
-		notes = append(notes, i18n.Format("these have rules of their own, and stay open to visitors: %s", nameList(change.StillPublic)))
+func widerRuleNotes(change *rules.Change) []i18n.Message {
+	if len(change.StillOpen) == 0 {
+		return nil
 	}
-	if len(change.StillForUsers) > 0 {
-		notes = append(notes, i18n.Format("these have rules of their own, and stay open to all users: %s", nameList(change.StillForUsers)))
+	return []i18n.Message{i18n.Format("these have rules of their own, and stay open to %s: %s", peopleList(change.StillReading), nameList(change.StillOpen))}
+}
+
+// checkSpelling refuses a rule for a folder that exists only in other capitals, because it would protect nothing.
+func (h *Handler) checkSpelling(c route.Call, change *rules.Change) error {
+	if change.IsRemoval() {
+		return nil
 	}
-	return notes
+	spelled, err := h.Belongings(c.Principal()).Spelling(c.Context(), change.Folder)
+	if err != nil || spelled == change.Folder {
+		return err
+	}
+	return api.Refuse(http.StatusConflict, "capitals", "use that spelling", "capitals count: nothing is called “%s”, but there is “%s”", change.Folder, spelled)
 }
 
 // takeChange saves what a form has planned, once its sender has seen all that the form itself does not show.
@@ -108,6 +121,9 @@ func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change
 
 // questionAbout returns nil if a change has no surprises, or if the form agrees to them.
 func (h *Handler) questionAbout(c route.Call, form url.Values, change *rules.Change, guesses []i18n.Message) (*question, error) {
+	if err := h.checkSpelling(c, change); err != nil {
+		return nil, err
+	}
 	found, err := h.survey(c, change.Folder, change.Before, change.After)
 	if err != nil {
 		return nil, err

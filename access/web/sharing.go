@@ -163,7 +163,7 @@ func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error)
 	}
 	wanted.Users, wanted.Visitors = level("users"), level("visitors")
 	if form.Has("only") {
-		wanted.Users, wanted.Visitors = rules.LevelNone, rules.LevelNone
+		wanted.Users, wanted.Visitors, wanted.Only = rules.LevelNone, rules.LevelNone, true
 	}
 	wanted.Version = form.Get("version")
 	for field := range form {

@@ -128,10 +128,10 @@ type RuleRequest struct {
 	Write  []string `json:"write" jsonschema:"required"`
 	// Confirm has no effect. A node of release 0.8.0 may ask for it.
 	Confirm bool `json:"confirm,omitempty"`
-	// Attachments moves files below their pages if they have more readers, and no page elsewhere uses them. OpenFiles
-	// does that for files that some readers of their page lack.
-	Attachments bool `json:"attachments,omitempty"`
-	OpenFiles   bool `json:"open_files,omitempty"`
+	// Attachments moves files below their pages if they have more readers, and no page with other readers uses them. Nil
+	// is true. OpenFiles does that for files that some readers of their page lack.
+	Attachments *bool `json:"attachments,omitempty"`
+	OpenFiles   bool  `json:"open_files,omitempty"`
 }
 
 // Rule says who may read and write a folder.
@@ -141,6 +141,10 @@ type Rule struct {
 	Read     string   `json:"read"`
 	Write    string   `json:"write"`
 	Warnings []string `json:"warnings,omitempty"`
+	// Adds names whom the rule admits besides those of the folder above, which it follows. Read and Write include them.
+	Adds []string `json:"adds,omitempty"`
+	// IsVacated says that its pages have moved away. New ones there get no readers beyond those of the folder above.
+	IsVacated bool `json:"is_vacated,omitempty"`
 	// The rest is only in the response to a [RuleRequest]. Moved is what it has done. Attachments and OpenFiles could
 	// still take Movable and Openable.
 	Moved    []string `json:"moved,omitempty"`

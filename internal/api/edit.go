@@ -24,12 +24,15 @@ type MoveRequest struct {
 	UpdateLinks *bool    `json:"update_links,omitempty"` // nil is true
 	DryRun      bool     `json:"dry_run,omitempty"`
 	Confirm     bool     `json:"confirm,omitempty"` // the move may change who can read
-	// Attachments takes the files along that would keep wider readers than their pages.
-	Attachments bool `json:"attachments,omitempty"`
-	// WithFiles takes the files along that lie directly below the page, and WithRule the rule that it has of its own.
-	WithFiles bool `json:"with_files,omitempty"`
-	WithRule  bool `json:"with_rule,omitempty"`
+	// Attachments takes the files along that would keep wider readers than their pages. Nil is true.
+	Attachments *bool `json:"attachments,omitempty"`
+	// WithFiles takes the files along that lie below the page, and WithRule the rule that it has of its own. Nil is true.
+	WithFiles *bool `json:"with_files,omitempty"`
+	WithRule  *bool `json:"with_rule,omitempty"`
 }
+
+// IsOff reports whether a field whose default is true was set to false.
+func IsOff(field *bool) bool { return field != nil && !*field }
 
 // RevertRequest is the body of POST revert.
 type RevertRequest struct {

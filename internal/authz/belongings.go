@@ -10,6 +10,9 @@ type Belongings interface {
 	Survey(ctx context.Context, folder string, before, after Rulebook) (Survey, error)
 	// FilesElsewhere returns the files that a page shows or links to, and that do not lie directly below it.
 	FilesElsewhere(ctx context.Context, page string, rules Rulebook) ([]Belonging, error)
+	// Spelling returns the name under which a folder has pages or files, if it has them only in other capitals. Otherwise
+	// it returns its argument.
+	Spelling(ctx context.Context, folder string) (string, error)
 	// MoveFiles moves those that are Fixable below their pages, and changes the links. It returns the new names.
 	MoveFiles(ctx context.Context, author string, files []Belonging) ([]string, error)
 }

@@ -36,16 +36,20 @@ type Rulebook interface {
 	Readers(name string) []string
 	// Folders returns the folders with a rule that the caller may read, in order.
 	Folders() []string
-	// Follow plans copies of the rules at and below a folder that the caller may read, unless its new name has
-	// rules there. It returns the folders that get them.
-	Follow(from, to string) (copies []string, err error)
-	// Keep plans a copy of the rule that a name has of its own, unless the new name has one. If the caller could
-	// set it, it holds as it is; otherwise it only narrows, as those of Follow do.
-	Keep(from, to string) (planned bool, err error)
+	// IsVacated reports whether the rule of a folder is that of a name which a move has left; see Vacate.
+	IsVacated(folder string) bool
+	// Follow plans a copy of the rule that a name has of its own, unless somebody has chosen one for the new name. With
+	// onlyNarrows, the copy admits nobody beyond the new name's folder.
+	Follow(from, to string, onlyNarrows bool) (planned bool, err error)
+	// NewReaders names who gets the right to read a name by the planned copies.
+	NewReaders(name string) []string
 	// Narrow plans a rule for a name that has none. It only shuts out those whom the own rule of from does not let read.
 	Narrow(from, to string) error
 	// Save writes what was planned. Each later save of this node follows it in the log.
 	Save(ctx context.Context) error
+	// Vacate marks the rules of names that a move has left empty. Their readers keep the old addresses, revisions and
+	// comments. What is saved there later has no readers or writers beyond those of the folder around it.
+	Vacate(ctx context.Context, folders []string) error
 }
 
 // Writers compares the writers of names at one moment. It is safe for concurrent use.

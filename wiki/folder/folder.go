@@ -25,10 +25,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Rules, Joins and Heard.
+// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Finish, Rules, Joins and Heard.
 type Config struct {
 	Dir    string    // is created, unless it was in sync before
 	Prefix page.Name // the folder holds the pages below it; "" for all pages
@@ -43,6 +44,8 @@ type Config struct {
 	Secrets []string
 	// Readers keeps a file that moves from giving its page wider readers. Nil: there are no access rules.
 	Readers *scoped.Readers
+	// Finish is [rename.Finish]. Nil: nothing follows the pages that move, and pasted files stay where they are.
+	Finish func(context.Context, rename.Arrived) (files []string, err error)
 	// Rules are noted in the folder's marker. Nil: there are no access rules.
 	Rules authz.Restrictions
 	// Joins says that this node expects to get its wiki from others.
@@ -79,6 +82,8 @@ type Folder struct {
 	// Only the goroutine that scans uses these.
 	polling     bool           // some directories are not watched
 	descriptors map[string]int // held for each watched directory
+
+	unfinished *unfinished
 
 	comparing sync.RWMutex // held for reading by each comparison
 	moving    sync.Mutex   // see checkReaders
@@ -132,6 +137,7 @@ func openOn(cfg Config, p platform) (*Folder, error) {
 	f.done.Go(func() { f.drain(f.watcher.Events, f.watcher.Errors) })
 	f.done.Go(f.saveBaselines)
 	f.done.Go(f.watchUnfetched)
+	f.done.Go(f.keepFinishing)
 	f.done.Go(f.start)
 	return f, nil
 }
@@ -182,7 +188,7 @@ func open(cfg Config) (*Folder, error) {
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
 		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{}, unfetched: map[string]storage.ChunkID{},
 	}
-	f.pairing.folder = f
+	f.pairing.folder, f.unfinished = f, newUnfinished()
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
 }
@@ -193,13 +199,16 @@ func (f *Folder) Close() error {
 	err := f.watcher.Close()
 	f.jobs.Close()
 	f.done.Wait()
-	return errors.Join(err, f.baselines.save())
+	return errors.Join(err, f.finishLast(), f.baselines.save())
 }
 
 // Status returns the state of the folder.
 func (f *Folder) Status() Status {
 	s := Status{Name: filepath.Base(f.cfg.Dir), Dir: f.cfg.Dir, Prefix: string(f.cfg.Prefix), Files: f.baselines.count(), Waiting: f.jobs.Len()}
 	s.Waiting = max(s.Waiting-f.large.refused(), 0)
+	if f.cfg.Finish != nil {
+		s.Waiting = max(s.Waiting, f.unfinished.len())
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.failures) > 0 {

@@ -91,9 +91,7 @@ func (f *Folder) checkNewPlace(ctx context.Context, c *compared, old filed) erro
 	if refused == nil {
 		return err
 	}
-	held := *old.baseline
-	held.HeldAt = c.shown.git
-	f.baselines.set(old.git, &held)
+	f.holdMove(old, c)
 	return refused
 }
 

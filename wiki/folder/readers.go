@@ -16,33 +16,39 @@ import (
 // Nobody can be asked whether a file that has moved shall get wider readers. So its page stays where it is,
 // and the file is held: it is not taken in until it moves back, or somebody confirms the move in the wiki.
 
-// checkReaders lets rules follow a renamed directory. It holds the file of c if that would still get wider readers.
+// checkReaders lets rules follow a renamed file or directory. It holds the file of c if that would still get wider readers.
 func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error {
 	f.moving.Lock() // so that the rules are there before any page of the directory
 	defer f.moving.Unlock()
 	plan, err := f.cfg.Readers.Plan()
-	if err != nil || !plan.HasRules() {
+	if err != nil {
 		return err
 	}
 	from, _ := page.ShownPath(old.git)
 	to, _ := page.ShownPath(c.shown.git)
-	err = rename.Check(plan, rename.Change{
+	checked, err := rename.Check(plan, rename.Change{
 		Pairs:     []rename.Pair{{From: from, To: to}},
 		IsVacated: func(folder string) (bool, error) { return f.lacksDir(c.root, folder) },
 	})
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		held := *old.baseline
-		held.HeldAt = c.shown.git
-		f.baselines.set(old.git, &held)
+		f.holdMove(old, c)
 		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Steps(ctx, f.cfg.Pages)}
 	}
 	if err != nil {
 		return err
 	}
 	if copies := plan.Copies(); len(copies) > 0 {
-		f.cfg.Logger.Info("access rules follow a renamed directory", "to", copies)
+		f.cfg.Logger.Info("access rules follow a renamed file or directory", "to", copies)
 	}
+	f.unfinished.addMove(checked)
 	return plan.Save(ctx)
+}
+
+// holdMove keeps the page of the file old, which waits at the place of c.
+func (f *Folder) holdMove(old filed, c *compared) {
+	held := *old.baseline
+	held.HeldAt = c.shown.git
+	f.baselines.set(old.git, &held)
 }
 
 // lacksDir reports whether the directory for a folder of the wiki is gone.

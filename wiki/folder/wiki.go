@@ -137,6 +137,7 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 	n := &baseline{File: c.baseline.File, Heads: saved.Heads, Sum: c.disk.sum, Size: c.disk.size, Time: c.disk.time, checked: true}
 	if !saved.Unchanged {
 		n.Heads = []storage.Hash{saved.Commit.Hash}
+		f.unfinished.addSave(c.shown.git)
 	}
 	return n, nil
 }

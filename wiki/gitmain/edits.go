@@ -24,7 +24,7 @@ type edit struct {
 	passing    bool              // the page exists neither before nor after the push
 	blob       storage.Hash      // zero: it is deleted
 	keepOthers bool              // other versions of the page stay: see resolved
-	from       string            // the old path, if this renames a page
+	from       string            // the old path, if this renames a page or file
 	tied       bool              // it may rename a page, but which one is unclear
 	beside     []string          // the paths of all that its commit changes
 	others     []storage.Hash    // the other versions that this deletion of a rename takes along
@@ -101,12 +101,17 @@ func planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err error) {
 	if err := endGroup(); err != nil {
 		return nil, err
 	}
+	var rest []edit
 	for file, blob := range final { // merges can end with a text that no commit has made
 		path, isPage, ok := wikiPath(file)
 		if last, found := made[file]; ok && (!found || last != blob) {
-			all = append(all, edit{path: path, isPage: isPage, commit: tip, blob: blob, keepOthers: open[file]})
+			rest = append(rest, edit{path: path, isPage: isPage, commit: tip, blob: blob, keepOthers: open[file]})
 		}
 	}
+	if rest, err = withFileRenames(c, old, rest); err != nil {
+		return nil, err
+	}
+	all = append(all, rest...)
 	for i := range all {
 		all[i].beside = changed[all[i].commit]
 	}

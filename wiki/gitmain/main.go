@@ -183,7 +183,9 @@ func (m *Main) Close() error {
 	for _, unwatch := range m.unwatch {
 		unwatch()
 	}
+	m.mu.Lock() // see finishPushLater
 	m.cancel()
+	m.mu.Unlock()
 	m.wg.Wait()
 	m.builder.dropChanges()
 	return m.builder.db.Close()

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/merge/mergecheck"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
@@ -51,6 +52,8 @@ type Pusher struct {
 	CheckWrite func(name string) error
 	// Readers judges the moves in the push, and names its sender. It is nil in a wiki without an authority.
 	Readers *scoped.Readers
+	// Finish is [rename.Finish] with these rights. If it is nil, nothing follows the pages that the push moves.
+	Finish func(context.Context, rename.Arrived) (files []string, err error)
 }
 
 // Push makes a commit the newest one of main. pack has the objects that main lacks. It returns when
@@ -66,14 +69,20 @@ func (m *Main) Push(ctx context.Context, by Pusher, tip storage.Hash, pack io.Re
 		return err
 	}
 	defer func() { err = errors.Join(err, upload.Release()) }()
-	base, edits, err := m.check(ctx, by, tip, upload.Manifest(), report)
+	base, edits, moves, err := m.check(ctx, by, tip, upload.Manifest(), report)
 	if err != nil {
 		return err
 	}
 	if err := m.submit(ctx, by.Readers, base, tip, upload.Manifest(), report); err != nil {
+		if errors.Is(err, githttp.ErrFetchFirst) {
+			m.finishPush(m.ctx, by, moves, nil, report)
+		} else { // the leader may still accept it
+			m.finishPushLater(by, moves, edits)
+		}
 		return err
 	}
 	if err := m.awaitLeader(ctx, editsTime, "the leader to save your changes as pages", report, m.haveSaved(edits)); err != nil {
+		m.finishPushLater(by, moves, edits)
 		report("Your commits are accepted. The pages follow soon.")
 		return nil
 	}
@@ -81,6 +90,7 @@ func (m *Main) Push(ctx context.Context, by Pusher, tip storage.Hash, pack io.Re
 		m.log.Warn("a ban of the leader could hide the edits of this push", "err", err)
 	}
 	m.reportConflicts(ctx, edits, report)
+	m.finishPush(m.ctx, by, moves, edits, report)
 	return nil
 }
 
@@ -180,12 +190,12 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 // it follows.
 func (m *Main) check(
 	ctx context.Context, by Pusher, tip storage.Hash, manifest *storage.Manifest, report func(string),
-) (base storage.Hash, edits []edit, err error) {
+) (base storage.Hash, edits []edit, moves rename.Checked, err error) {
 	if err := m.cfg.Quorum.Unavailable(); errors.Is(err, cause.ErrDecidedElsewhere) {
-		return base, nil, fmt.Errorf("%w. Pages can still be edited in the browser", err)
+		return base, nil, moves, fmt.Errorf("%w. Pages can still be edited in the browser", err)
 	}
 	if err := m.awaitLeader(ctx, decisionTime, "a leader to take your commits", report, func() bool { return m.cfg.Quorum.Unavailable() == nil }); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if len(m.checking) > 0 {
 		report("Waiting for the check of another push …")
@@ -194,15 +204,15 @@ func (m *Main) check(
 	case m.checking <- struct{}{}:
 		defer func() { <-m.checking }()
 	case <-ctx.Done():
-		return base, nil, ctx.Err()
+		return base, nil, moves, ctx.Err()
 	}
 	repo, err := m.Repo()
 	if err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	c, err := m.prepare(ctx, repo, tip, manifest)
 	if err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	defer func() {
 		if err == nil {
@@ -213,44 +223,48 @@ func (m *Main) check(
 	}()
 	gone, err := m.eraser.findGone(ctx, repo)
 	if err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if err := gone.checkCommits(c, tip, report); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	base, old := repo.Tip()
 	now, tree := c.Tip()
 	if now != tip || !base.IsZero() && !c.Follows(tip, base) {
-		return base, nil, githttp.ErrNotFastForward
+		return base, nil, moves, githttp.ErrNotFastForward
 	}
 	j := judge{c: c, old: old, report: report}
 	if err := c.Edits(base, j.name); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if err := gone.checkContents(c, base, report); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if err := c.Differences(old, tree, j.content); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	j.summarize()
 	if edits, err = planEdits(c, base); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if err := checkWrites(by.CheckWrite, c, old, edits); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
 	if err := m.checkLarge(edits); err != nil {
-		return base, nil, err
+		return base, nil, moves, err
 	}
-	if err := m.checkReaders(ctx, by.Readers, c, old, edits, report); err != nil {
-		return base, nil, err
+	if err := m.reportLeftLarge(edits, report); err != nil {
+		return base, nil, moves, err
+	}
+	if moves, err = m.checkReaders(ctx, by.Readers, c, old, edits, report); err != nil {
+		return base, nil, moves, err
 	}
 	if err := m.checkCapitals(by.Readers, edits); err != nil { // after rules have followed their folders
-		return base, nil, err
+		m.finishPush(ctx, by, moves, nil, report)
+		return base, nil, moves, err
 	}
 	reportUnpaired(edits, report)
-	return base, edits, m.reportLeftLarge(edits, report)
+	return base, edits, moves, nil
 }
 
 // prepared is a push that was read, and may become part of main.

@@ -7,8 +7,10 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -23,45 +25,106 @@ import (
 // maxPairs is up to how many pairs of a deleted and a new page are compared whatever their names.
 const maxPairs = 10_000
 
-// checkReaders refuses a push that moves a page or file to wider readers. It lets rules follow the folders
+const (
+	// maxReported is how many moved files the pusher is told of.
+	maxReported = 20
+	// lateEditsTime is how long the files of a push wait for its edits, after the pusher has stopped waiting.
+	lateEditsTime = time.Hour
+)
+
+// checkReaders refuses a push that moves a page or file to wider readers. It lets rules follow the pages and folders
 // that the push renames.
-func (m *Main) checkReaders(ctx context.Context, readers *scoped.Readers, c *gitrepo.Change, old storage.Hash, edits []edit, report func(string)) error {
+func (m *Main) checkReaders(
+	ctx context.Context, readers *scoped.Readers, c *gitrepo.Change, old storage.Hash, edits []edit, report func(string),
+) (checked rename.Checked, err error) {
 	plan, err := readers.Plan()
-	if err != nil || !plan.HasRules() {
-		return err
+	if err != nil {
+		return checked, err
 	}
 	gone, err := deletedBy(c, old, edits)
 	if err != nil {
-		return err
+		return checked, err
 	}
 	moves, others, err := findMoves(c, gone, edits, plan)
 	if err != nil {
-		return err
+		return checked, err
 	}
 	deleted := map[string]bool{}
 	for _, e := range edits {
 		deleted[e.path] = e.blob.IsZero()
 	}
-	err = rename.Check(plan, rename.Change{
-		Pairs:     moves,
+	change := rename.Change{
+		Pairs: renamesIn(edits), Texts: append([]rename.Pair{}, moves...),
 		IsVacated: func(folder string) (bool, error) { return m.isEmptied(folder, deleted) },
-	})
+	}
+	checked, err = rename.Check(plan, change)
 	if errors.Is(err, scoped.ErrChange) { // only now, so that rules have followed the likeliest pairs
 		isKnown := func(move rename.Pair) bool { return others[move] != "" && !plan.Widens(others[move], move.To) }
-		err = rename.Check(plan, rename.Change{Pairs: slices.DeleteFunc(moves, isKnown)})
+		change.Texts = slices.DeleteFunc(change.Texts, isKnown)
+		checked, err = rename.Check(plan, change)
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Steps(ctx, m.cfg.Pages))
+		return checked, fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Steps(ctx, m.cfg.Pages))
 	}
 	if err != nil {
-		return err
+		return checked, err
 	}
 	if copies := plan.Copies(); len(copies) > 0 {
-		report("Access rules follow their folders to: " + strings.Join(copies, ", "))
+		report("Access rules follow their pages and folders to: " + strings.Join(copies, ", "))
 	}
 	unpairWidening(edits, plan)
 	m.reportKept(edits, plan, report)
-	return plan.Save(ctx)
+	return checked, plan.Save(ctx)
+}
+
+// renamesIn returns the renames that the leader will save, in their order.
+func renamesIn(edits []edit) (renames []rename.Pair) {
+	for _, e := range edits {
+		if e.from != "" {
+			renames = append(renames, rename.Pair{From: shownName(e.from), To: shownName(e.path)})
+		}
+	}
+	return renames
+}
+
+// finishPush lets files and deleted pages follow the edits of a push, which this node has now. For a push that has
+// failed, edits is nil, and only the rules that have gone ahead are taken back.
+func (m *Main) finishPush(ctx context.Context, by Pusher, checked rename.Checked, edits []edit, report func(string)) {
+	if by.Finish == nil {
+		return
+	}
+	arrived := rename.Arrived{Moves: []rename.Checked{checked}}
+	for _, e := range edits {
+		arrived.Author, _, _ = strings.Cut(e.by.Author, " <")
+		if !e.blob.IsZero() {
+			arrived.Saved = append(arrived.Saved, shownName(e.path))
+		}
+	}
+	files, err := by.Finish(ctx, arrived)
+	if len(files) > 0 {
+		report("Files have followed their pages; pull to get that: " + words.List(files[:min(len(files), maxReported)]))
+	}
+	if err != nil {
+		m.log.Warn("files have not followed the pages of a push", "err", err)
+		report("warning: files have not followed their pages, and keep their readers: " + err.Error())
+	}
+}
+
+// finishPushLater is finishPush for a push whose edits this node has not got in time. It waits for them in the background.
+func (m *Main) finishPushLater(by Pusher, checked rename.Checked, edits []edit) {
+	m.mu.Lock() // Close must not begin to wait in between
+	defer m.mu.Unlock()
+	if m.ctx.Err() != nil {
+		return
+	}
+	m.wg.Go(func() {
+		ctx, cancel := context.WithTimeout(m.ctx, lateEditsTime)
+		defer cancel()
+		m.await(ctx, m.haveSaved(edits))
+		if m.ctx.Err() == nil {
+			m.finishPush(m.ctx, by, checked, edits, func(string) {})
+		}
+	})
 }
 
 // unpairWidening drops the renames that would take a history to wider readers. In a push that passed the check they are
@@ -74,16 +137,25 @@ func unpairWidening(edits []edit, plan *scoped.Plan) {
 	}
 }
 
-// isEmptied reports whether all pages of a folder are among the deleted paths.
+// isEmptied reports whether all pages and files below a name are among the deleted paths.
 func (m *Main) isEmptied(folder string, deleted map[string]bool) (bool, error) {
-	for after := ""; ; {
-		pages, next, err := m.cfg.Pages.Pages(folder+"/", after, page.MaxList)
-		stays := slices.ContainsFunc(pages, func(p page.Listed) bool { return !deleted[p.Name.Path()] })
-		if err != nil || stays || next == "" {
-			return !stays, err
-		}
-		after = next
+	stays := func(p storage.PathHeads) bool {
+		name, isListed := page.ShownPath(p.Path)
+		return isListed && !deleted[p.Path] && m.cfg.Pages.Exists(name)
 	}
+	for _, list := range []func(prefix, after string, limit int) ([]storage.PathHeads, error){m.cfg.Store.Paths, m.cfg.Store.Files} {
+		for after := ""; ; {
+			paths, err := list(folder+"/", after, page.MaxList)
+			if err != nil || slices.ContainsFunc(paths, stays) {
+				return false, err
+			}
+			if len(paths) == 0 {
+				break
+			}
+			after = paths[len(paths)-1].Path
+		}
+	}
+	return true, nil
 }
 
 // deletedBy returns the pages and files that a push deletes, by their shown names, with their last contents.

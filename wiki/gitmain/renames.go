@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/rename/match"
 )
 
@@ -32,31 +33,64 @@ func matchFile(c *gitrepo.Change, path string, blob storage.Hash, mayBeEdited bo
 // pages directly, so the old addresses lead there.
 func (f *renameFinder) withRenames(commit []edit) (sorted []edit, err error) {
 	var gone, created []match.File
-	deletions := make(map[string]edit)
 	for _, e := range commit {
 		if e.blob.IsZero() && !e.before.IsZero() {
 			gone = append(gone, matchFile(f.change, e.path, e.before, !e.passing))
-			deletions[e.path] = e
 		} else if e.before.IsZero() && !e.blob.IsZero() {
 			created = append(created, matchFile(f.change, e.path, e.blob, true))
 		}
 	}
 	f.keepPassing(gone, created)
 	origins, err := f.matcher.Pair(gone, created)
+	sorted = linkRenames(commit, origins)
+	for i, e := range sorted {
+		sorted[i].tied = e.from == "" && !e.blob.IsZero() && f.matcher.HadCandidate(e.path)
+	}
+	return sorted, err
+}
+
+// withFileRenames finds the files that a push has deleted, and created with the same content under another name. Without
+// a rename, their old revisions would stay under the old name, and its rule. old is the tree before the push.
+func withFileRenames(c *gitrepo.Change, old storage.Hash, edits []edit) ([]edit, error) {
+	var gone, created []match.File
+	for _, e := range edits {
+		file, isFile := page.FileOfPath(e.path)
+		if !isFile || e.keepOthers {
+			continue
+		}
+		before, err := c.BlobAt(old, file.Disk())
+		if err != nil {
+			return nil, err
+		}
+		if e.blob.IsZero() && !before.IsZero() {
+			gone = append(gone, matchFile(c, e.path, before, false))
+		} else if before.IsZero() && !e.blob.IsZero() {
+			created = append(created, matchFile(c, e.path, e.blob, false))
+		}
+	}
+	origins, err := new(match.Matcher).Pair(gone, created)
+	return linkRenames(edits, origins), err
+}
+
+// linkRenames gives edits the old paths that origins has for their new ones, and puts each such deletion after its edit.
+func linkRenames(edits []edit, origins map[string]string) (sorted []edit) {
+	deletions := make(map[string]edit)
+	for _, e := range edits {
+		deletions[e.path] = e
+	}
 	moved := make(map[string]bool)
 	for _, from := range origins {
 		moved[from] = true
 	}
-	for _, e := range commit {
+	for _, e := range edits {
 		e.from = origins[e.path]
-		e.tied = e.from == "" && !e.blob.IsZero() && f.matcher.HadCandidate(e.path)
 		if e.from != "" {
 			sorted = append(sorted, e, deletions[e.from])
 		} else if !moved[e.path] {
 			sorted = append(sorted, e)
 		}
 	}
-	return sorted, err
+	return sorted
 }
 
 // keepPassing keeps the last deleted page of each text that a new page has. This decides which edits a push has, so the

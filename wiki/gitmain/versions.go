@@ -24,7 +24,7 @@ func (l *leader) onMain(path string) (*page.Page, error) {
 // originOf returns the revision that a renamed page is made from, or nil. source is the commit of the push that has
 // last edited it under the old name, if there is one.
 func (l *leader) originOf(deletion edit, source string) (*page.Origin, error) {
-	name, _ := page.NameOfPath(deletion.path)
+	name := page.Name(shownName(deletion.path))
 	if source != "" {
 		return &page.Origin{Name: name, Source: source}, nil
 	}
@@ -34,6 +34,9 @@ func (l *leader) originOf(deletion edit, source string) (*page.Origin, error) {
 	}
 	if len(heads) == 1 {
 		return &page.Origin{Name: name, Commit: heads[0].Hash}, nil
+	}
+	if !deletion.isPage { // it has several versions
+		return nil, nil
 	}
 	p, err := l.onMain(deletion.path)
 	if err != nil || deletion.keepOthers && p.Conflict && deletion.others == nil { // its versions cannot move

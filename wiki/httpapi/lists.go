@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/gorilla/mux"
@@ -11,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -103,7 +105,12 @@ func (h *Handler) GetHistory(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) ListRecent(w http.ResponseWriter, r *http.Request) error {
-	return h.revisionList(w, r, h.Pages.Recent)
+	revisions, next, err := readRevisions(r, h.Pages.Recent)
+	if err != nil {
+		return err
+	}
+	revisions = slices.DeleteFunc(revisions, func(c storage.Revision) bool { return editkind.MovesDeleted(c.Commit) })
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(h.revisionEntries(revisions), next))
 }
 
 func (h *Handler) revisionList(w http.ResponseWriter, r *http.Request, list func(uint64, int) ([]storage.Revision, error)) error {

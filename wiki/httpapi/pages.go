@@ -329,8 +329,8 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	moved, err := h.View.Move(w, r, rename.Request{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
 		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
-		Confirm: body.Confirm, Attachments: body.Attachments,
-		WithFiles: body.WithFiles, WithRule: body.WithRule,
+		Confirm: body.Confirm, LeavesAttachments: api.IsOff(body.Attachments),
+		LeavesFiles: api.IsOff(body.WithFiles), LeavesRule: api.IsOff(body.WithRule),
 	})
 	if err != nil {
 		return err

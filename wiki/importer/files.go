@@ -125,7 +125,7 @@ func (im *Import) noteExposures(r *Result) {
 	}
 	named := api.Map(r.Exposures, func(x Exposure) string { return fmt.Sprintf("%q of %q", x.File, x.Page) })
 	r.Warnings = append(r.Warnings, "these files have more readers than their pages: "+words.List(named)+
-		". Give their folders a rule, or repeat the rule of each page with: erwik access set --attachments")
+		". Give their folders a rule, or repeat the erwik access set that closed each page")
 }
 
 // destination implements [placement.Wiki] for the import of source into a node.

@@ -43,7 +43,7 @@ type Record struct {
 	From *Origin
 }
 
-// Origin is a revision of another page, by its source or by its commit.
+// Origin is a revision of another page, by its source or by its commit. The name of a file begins with [FilesFolder].
 type Origin struct {
 	Name   Name
 	Source string
@@ -199,7 +199,7 @@ func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error)
 
 // setFrom notes what the page was renamed from.
 func (im *Importer) setFrom(d *storage.Draft, from *Origin) error {
-	path := from.Name.Path()
+	path := pathOf(string(from.Name))
 	if !from.Commit.IsZero() {
 		d.From = &storage.Source{Path: path, Commit: from.Commit}
 		return nil

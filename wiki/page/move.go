@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
-// Step is a part of a move that is saved as a whole. An empty Step changes nothing.
+// Step is a part of a move that is saved as a whole. An empty Step changes nothing. The field After of its
+// drafts counts within the step.
 type Step []storage.Draft
 
 // MoveStep gives a page another name, and a text there.
@@ -98,10 +100,13 @@ func (s *Service) Move(
 		var drafts []storage.Draft
 		end, size := done, 0
 		for ; end < len(steps) && end < done+most && size < maxStepBytes; end++ {
+			begin := len(drafts)
 			for _, d := range steps[end] {
 				if !isVersionCopy(d) {
-					d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), cmp.Or(d.Message, check.Summary)
+					d.CheckHeads, d.IfHeads = len(d.After) == 0, headsBefore(d)
+					d.Author, d.Message = s.author(check.Author), cmp.Or(d.Message, check.Summary)
 				}
+				d.After = api.Map(d.After, func(inStep int) int { return begin + inStep })
 				if d.CommitterEmail == "" {
 					editkind.Mark(&d, kind)
 				}
@@ -133,6 +138,14 @@ func (s *Service) Move(
 	return first, nil
 }
 
+// headsBefore returns the heads on which a draft was planned. They are its parents, unless it names them.
+func headsBefore(d storage.Draft) []storage.Hash {
+	if d.CheckHeads {
+		return d.IfHeads
+	}
+	return d.Parents
+}
+
 // isVersionCopy reports whether a draft is from [Service.OtherVersions]. It keeps its author, and joins the heads.
 func isVersionCopy(d storage.Draft) bool {
 	return d.Author != storage.Ident{} && d.From == nil && len(d.Parents) == 0
@@ -146,7 +159,7 @@ func (s *Service) replan(steps []Step, replan func(i int) (Step, error)) error {
 			if err != nil {
 				return fmt.Errorf("read heads of %q: %w", d.Path, err)
 			}
-			if slices.Equal(hashes(heads), d.Parents) {
+			if len(d.After) > 0 || slices.Equal(hashes(heads), headsBefore(d)) {
 				continue
 			}
 			if steps[i], err = replan(i); err != nil {

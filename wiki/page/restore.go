@@ -50,19 +50,31 @@ func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 		e.Name = to
 		return s.Restore(ctx, e)
 	}
+	last, err := s.lastLive(ctx, p)
+	if err != nil {
+		return Saved{}, err
+	}
+	if last == nil {
+		return Saved{}, fmt.Errorf("restore %q: %w", e.Name, ErrNoPage)
+	}
+	return s.restore(ctx, &e, p.View, last)
+}
+
+// lastLive returns a deleted page as readers saw it last, or nil.
+func (s *Service) lastLive(ctx context.Context, p *Page) (*View, error) {
 	for v := p.View; v.Latest != nil; {
 		before, err := s.caches().lineage.Predecessors(v.Latest) // its parents may include an edit of a page that had the name earlier
 		if err == nil {
 			v, err = s.viewOf(ctx, sortedSet(before))
 		}
 		if err != nil {
-			return Saved{}, fmt.Errorf("read last text of %q: %w", e.Name, err)
+			return nil, fmt.Errorf("read last text of %q: %w", p.Name, err)
 		}
 		if v.Live {
-			return s.restore(ctx, &e, p.View, v)
+			return v, nil
 		}
 	}
-	return Saved{}, fmt.Errorf("restore %q: %w", e.Name, ErrNoPage)
+	return nil, nil
 }
 
 func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved, error) {

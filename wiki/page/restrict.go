@@ -34,6 +34,19 @@ func (s *Service) Through(store Store, visible func(name string) bool, checkWrit
 	return restricted
 }
 
+// checkWriteOfEdit refuses an edit early. One that was begun before a rename needs only the right to the new name, since
+// the old one may have lost its writers with the page. The store checks the name under which it is saved.
+func (s *Service) checkWriteOfEdit(e *Edit) error {
+	err := s.checkWrite(string(e.Name))
+	if err == nil || len(e.Base) == 0 {
+		return err
+	}
+	if to := s.RenamedTo(e.Name); to != "" && s.checkWrite(string(to)) == nil {
+		return nil
+	}
+	return err
+}
+
 // mayCross returns an error if text that was written under one path would get wider readers under a name.
 func (s *Service) mayCross(fromPath string, to Name) error {
 	from, _ := ShownPath(fromPath)

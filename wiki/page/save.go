@@ -89,7 +89,7 @@ func (s *Service) Rebase(ctx context.Context, e Edit) (Edit, error) {
 
 // withPlan plans the commit of an edit, and calls use with it. It plans again if use reports that the heads have moved.
 func (s *Service) withPlan(ctx context.Context, e *Edit, use func(*plannedCommit) error) error {
-	if err := cmp.Or(e.check(), s.checkWrite(string(e.Name))); err != nil {
+	if err := cmp.Or(e.check(), s.checkWriteOfEdit(e)); err != nil {
 		return err
 	}
 	hasSlot := false // released after use, or another edit would be merged on the same heads

@@ -50,18 +50,29 @@ func (b rulebook) Compare(from, to string) authz.ReaderChange {
 	return change
 }
 
-func (b rulebook) Follow(from, to string) ([]string, error) {
-	if !b.closed[from] {
-		return nil, nil
-	}
-	b.closed[to] = true
-	return []string{to}, nil
+func (b rulebook) CompareWriters(_, _ string) authz.ReaderChange { return authz.ReaderChange{} }
+
+func (b rulebook) Folders() []string { return slices.Sorted(maps.Keys(b.closed)) }
+
+func (b rulebook) IsVacated(string) bool { return false }
+
+func (b rulebook) NewReaders(string) []string { return nil }
+
+func (b rulebook) Follow(from, to string, _ bool) (planned bool, err error) {
+	b.closed[to] = b.closed[from]
+	return true, nil
 }
+
+// emptyPlaces is a wiki in which no new name has ever been used.
+type emptyPlaces struct{}
+
+func (emptyPlaces) IsOccupied(string) (bool, error) { return false, nil }
+
+func (emptyPlaces) EverHeld(string) (bool, error) { return false, nil }
 
 // planFor returns the readers of a wiki in which HR is closed.
 func planFor(t *testing.T, by authz.Principal) *scoped.Plan {
-	isOccupied := func(string) (bool, error) { return false, nil }
-	plan, err := scoped.NewReaders(rules{closed: map[string]bool{"HR": true}}, isOccupied).For(by).Plan()
+	plan, err := scoped.NewReaders(rules{closed: map[string]bool{"HR": true}}, emptyPlaces{}).For(by).Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +82,7 @@ func planFor(t *testing.T, by authz.Principal) *scoped.Plan {
 func TestCheck(t *testing.T) {
 	opens, closes := Pair{"HR/Pay", "Staff/Pay"}, Pair{"Pay", "HR/Pay"}
 	vacated := func(is bool) func(string) (bool, error) {
-		return func(string) (bool, error) { return is, nil }
+		return func(folder string) (bool, error) { return is && folder == "HR", nil }
 	}
 	for name, c := range map[string]struct {
 		change  Change
@@ -85,10 +96,11 @@ func TestCheck(t *testing.T) {
 		"detected, to wider readers":   {Change{Pairs: []Pair{opens}}, true, nil},
 		"detected, to narrower ones":   {Change{Pairs: []Pair{closes}}, false, nil},
 		"detected, a whole folder":     {Change{Pairs: []Pair{opens}, IsVacated: vacated(true)}, false, []string{"Staff"}},
+		"detected, a page with a rule": {Change{Pairs: []Pair{{"HR", "Staff"}}}, false, []string{"Staff"}},
 		"detected, a part of a folder": {Change{Pairs: []Pair{opens}, IsVacated: vacated(false)}, true, nil},
 	} {
 		plan := planFor(t, authz.Principal{})
-		err := Check(plan, c.change)
+		_, err := Check(plan, c.change)
 		if errors.Is(err, scoped.ErrChange) != c.refused || err != nil && !c.refused {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -102,7 +114,7 @@ func TestAskerMustWriteBothNames(t *testing.T) {
 	writes := authz.NewScope(map[string]bool{"Locked": false})
 	editor := authz.Principal{Accounts: true, Writes: writes, Grants: authz.Grants(0).If(true, authz.ReadSome, authz.EditSome)}
 	for pair, allowed := range map[Pair]bool{{"A", "B"}: true, {"Locked/A", "A"}: false, {"A", "Locked/A"}: false} {
-		err := Check(planFor(t, editor), Change{Pairs: []Pair{pair}, Asked: &pair})
+		_, err := Check(planFor(t, editor), Change{Pairs: []Pair{pair}, Asked: &pair})
 		if (err == nil) != allowed {
 			t.Errorf("%v: %v", pair, err)
 		}

@@ -36,7 +36,7 @@ type CopyRequest struct {
 type copyPlan struct{ plan }
 
 // Copy duplicates a page with its files, without history, comments and the pages below. It returns the pages whose
-// links now lead to the copy, by its short name or an alias.
+// links now lead to the copy, because [KeepLinks] has had to leave them.
 //
 // Errors: *[scoped.ChangeError], *[page.EditError], [page.ErrNoPage], [page.ErrPageExists], [page.ErrInConflict].
 func Copy(ctx context.Context, w Wiki, r CopyRequest) (redirected []page.Name, err error) {
@@ -60,10 +60,14 @@ func Copy(ctx context.Context, w Wiki, r CopyRequest) (redirected []page.Name, e
 	if err := p.readers.Save(ctx); err != nil {
 		return nil, err
 	}
+	step = append(step, files...)
+	if err := w.Pages.KeepLinks(ctx, w.Pages.CreationOf(step)); err != nil {
+		return nil, err
+	}
 	redirected = p.capturedLinks()[p.to]
 	slices.Sort(redirected)
 	taken := func(int) (page.Step, error) { return nil, page.ErrBusy }
-	_, err = w.Pages.Move(ctx, editkind.Duplicate, r.Author, copySummary, []page.Step{append(step, files...)}, taken)
+	_, err = w.Pages.Move(ctx, editkind.Duplicate, r.Author, copySummary, []page.Step{step}, taken)
 	return slices.Compact(redirected), err
 }
 
@@ -87,24 +91,32 @@ func newCopyPlan(ctx context.Context, w Wiki, r CopyRequest) (*copyPlan, error) 
 	if err := readers.Copy(p.from, p.to, r.WithRule); err != nil {
 		return nil, err
 	}
+	if err := readers.CheckCapitals(p.to); err != nil {
+		return nil, err
+	}
 	return p, p.nameFiles()
 }
 
 // nameFiles puts the copies of the files below the new page: of those below the original, and those that only it uses.
 func (p *copyPlan) nameFiles() error {
-	if err := p.planOwnFiles(); err != nil {
+	files := slices.DeleteFunc(LiveFilesOf(p.wiki, page.Name(p.from)), p.isLinkedByOthers)
+	err := eachBelow(p.wiki.Pages.Files, p.from+"/", func(f *page.File) error {
+		if p.isOwnFile(owner{from: p.from, to: p.to, now: p.from}, f.Name.Shown(), true) {
+			files = append(files, f.Name.Shown())
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
-	files := slices.DeleteFunc(LiveFilesOf(p.wiki, page.Name(p.from)), p.isLinkedByOthers)
-	files = slices.Compact(slices.Sorted(slices.Values(append(files, p.ownFiles...))))
+	files = slices.Compact(slices.Sorted(slices.Values(files)))
 	files = slices.DeleteFunc(files, p.staysClosed)
 	if len(files) > maxCopiedFiles {
 		return &page.EditError{Field: "from", Why: fmt.Sprintf("the page has more than %d files", maxCopiedFiles)}
 	}
-	tried := map[string]bool{}
 	for len(files) > 0 {
 		for _, file := range files {
-			p.names[file] = p.freeName(file, tried)
+			p.names[file] = p.nextName(file)
 		}
 		// A copy that would take the place of another file in some page gets the next number.
 		captured := p.capturedLinks()
@@ -119,15 +131,10 @@ func (p *copyPlan) staysClosed(file string) bool {
 	return p.readers.Widens(file, p.from) && p.readers.Widens(file, p.to)
 }
 
-// freeName returns a name for the copy of a file that was not tried yet, and notes it.
-func (p *copyPlan) freeName(file string, tried map[string]bool) string {
-	ending := path.Ext(file)
-	stem := page.FilesFolder + p.to + "/" + strings.TrimSuffix(path.Base(file), ending)
-	name := stem + ending
-	for number := 2; tried[name] || p.wiki.Pages.Exists(name); number++ {
-		name = fmt.Sprintf("%s-%d%s", stem, number, ending)
-	}
-	tried[name] = true
+// nextName returns a name for the copy of a file that was not tried yet, and notes it.
+func (p *copyPlan) nextName(file string) string {
+	name := p.freeName(page.FilesFolder + path.Join(p.to, path.Base(file)))
+	p.take(name)
 	return name
 }
 

@@ -13,15 +13,10 @@ import (
 // filesSummary has no names, because the old addresses may have more readers than the new ones.
 const filesSummary = "moved attachments below their page"
 
-// Files renames files, and changes the links to them. The caller has checked their readers.
-func Files(ctx context.Context, w Wiki, author string, names map[string]string) error {
-	readers, err := w.Readers.Plan()
-	if err != nil {
-		return err
-	}
-	p := &plan{wiki: w, readers: readers, names: names, links: NewRelinker(w, names), updated: map[page.Name]bool{}}
-	p.broken = map[page.Name]bool{}
-	concerned := append(slices.Sorted(maps.Keys(names)), p.links.LinkingPages()...)
+// saveFiles saves a plan in which only files get new names, and changes the links to them.
+func (p *plan) saveFiles(ctx context.Context) (err error) {
+	p.links, p.updated, p.broken = NewRelinker(p.wiki, p.names), map[page.Name]bool{}, map[page.Name]bool{}
+	concerned := append(slices.Sorted(maps.Keys(p.names)), p.links.LinkingPages()...)
 	planStep := func(i int) (page.Step, error) { return p.planDrafts(ctx, concerned[i]) }
 	steps := make([]page.Step, len(concerned))
 	for i := range steps {
@@ -30,7 +25,7 @@ func Files(ctx context.Context, w Wiki, author string, names map[string]string) 
 			return err
 		}
 	}
-	_, err = w.Pages.Move(ctx, editkind.Move, author, filesSummary, steps, planStep)
+	_, err = p.wiki.Pages.Move(ctx, editkind.Move, p.Author, filesSummary, steps, planStep)
 	return err
 }
 
@@ -47,28 +42,6 @@ func LiveFilesOf(w Wiki, name page.Name) []string {
 	}
 	slices.Sort(files)
 	return slices.Compact(files)
-}
-
-// planOwnFiles finds the files of a page that moves without its folder, and takes them along if that is asked for.
-// They lie directly below it. One there that only other pages use is theirs.
-func (p *plan) planOwnFiles() error {
-	return eachBelow(p.wiki.Pages.Files, p.from+"/", func(f *page.File) error {
-		file := f.Name.Shown()
-		if page.Name(f.Name).Folder() != p.from {
-			return nil
-		}
-		linkers := p.wiki.Links.AllLinkers(file)
-		if len(linkers) > 0 && !slices.Contains(linkers, p.from) {
-			return nil
-		}
-		target, err := page.ParseFileName(p.to + "/" + f.Name.Title())
-		canMove := err == nil && !f.Conflict && !p.wiki.Pages.FileLive(target) && p.wiki.Readers.MayWrite(file)
-		if p.WithFiles && canMove {
-			return p.enter(file, target.Shown())
-		}
-		p.ownFiles = append(p.ownFiles, file)
-		return nil
-	})
 }
 
 // leftBehind returns the files that do not move, although they lie below the page, or do not follow a change of its readers.

@@ -53,7 +53,7 @@ func (f BelongingsFinder) openFileFindings() (all []api.Finding, _ error) {
 			return append(all, finding("the same holds for more pages", "deal with those above, and ask again")), nil
 		}
 		text := fmt.Sprintf("more people can read these files than their page %s: %s", name, words.List(open))
-		all = append(all, finding(text, "repeat the erwik access set that closed the page, with --attachments; or give each file a rule"))
+		all = append(all, finding(text, "repeat the erwik access set that closed the page; or give each file a rule"))
 	}
 	return all, nil
 }

@@ -2,6 +2,7 @@ package rename
 
 import (
 	"fmt"
+	"path"
 	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
@@ -50,10 +51,15 @@ func (p *plan) planNames() error {
 		p.names[from] = to
 	}
 	p.isFolder = !live || from != p.From
+	hasSubpages, err := p.hasSubpages(from)
+	if err != nil {
+		return err
+	}
+	p.isWhole = p.isFolder || !hasSubpages && !p.LeavesFiles
 	if p.isFolder {
 		err = p.movedBelow(from+"/", to+"/")
 	} else {
-		err = p.planOwnFiles()
+		err = p.planOwnFiles(owner{from: from, to: to, now: from})
 	}
 	if err != nil {
 		return err
@@ -80,10 +86,49 @@ func (p *plan) movedBelow(from, to string) error {
 // enter notes the new name of a page or file.
 func (p *plan) enter(old, renamed string) error {
 	p.names[old] = renamed
+	p.take(renamed)
 	if len(p.names) > maxMoved {
 		return &page.EditError{Field: "from", Why: fmt.Sprintf("the folder holds more than %d pages and files; move its parts", maxMoved)}
 	}
 	return nil
+}
+
+// take notes that a name is planned for a page or file.
+func (p *plan) take(name string) {
+	if p.taken == nil {
+		p.taken = map[string]bool{}
+	}
+	p.taken[name] = true
+}
+
+// freeName returns the wanted name, or the first with a number that is neither planned nor in use. A name with a rule
+// of its own is in use.
+func (p *plan) freeName(wanted string) string {
+	name := wanted
+	for number := 2; p.taken[name] || p.wiki.Pages.Exists(name) || p.readers.HasRule(name); number++ {
+		name = numbered(wanted, number)
+	}
+	return name
+}
+
+// numbered returns a name with a number, as the editor gives it to a second upload.
+func numbered(name string, number int) string {
+	ending := ""
+	if isFile(name) {
+		ending = path.Ext(name)
+	}
+	return fmt.Sprintf("%s-%d%s", strings.TrimSuffix(name, ending), number, ending)
+}
+
+// hasSubpages reports whether the mover sees a page below a name.
+func (p *plan) hasSubpages(name string) (bool, error) {
+	for after := ""; ; {
+		found, next, err := p.wiki.Pages.Pages(name+"/", after, 1)
+		if err != nil || len(found) > 0 || next == "" {
+			return len(found) > 0, err
+		}
+		after = next
+	}
 }
 
 // eachBelow visits the live pages or files of a list whose names have a prefix. It stops at the first error.

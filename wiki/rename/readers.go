@@ -3,28 +3,23 @@ package rename
 import (
 	"errors"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-// planReaders plans the rules and attachments that go along with a move. Unless the move is confirmed, it returns
-// a *[scoped.ChangeError] if readers change, or if writers do and a person can be asked.
-func (p *plan) planReaders() (err error) {
-	p.readers, err = p.wiki.Readers.Plan()
-	if err != nil {
+// planReaders plans the rules, attachments and deleted pages that go along with a move. Unless the move is confirmed, it
+// returns a *[scoped.ChangeError] if readers change, or if writers do and a person can be asked.
+func (p *plan) planReaders() error {
+	asked := Change{Pairs: p.pairs(), Asked: &Pair{p.from, p.to}, IsFolder: p.isFolder || p.isWhole && !p.LeavesRule, LeavesRule: p.LeavesRule}
+	_, err := Check(p.readers, asked)
+	change, mustAsk := errors.AsType[*scoped.ChangeError](err)
+	if err != nil && !mustAsk {
 		return err
 	}
-	err = Check(p.readers, Change{Pairs: p.pairs(), Asked: &Pair{p.from, p.to}, IsFolder: p.isFolder, WithRule: p.WithRule})
-	change, changesReaders := errors.AsType[*scoped.ChangeError](err)
-	if err != nil && !changesReaders {
-		return err
-	}
-	if !changesReaders {
+	if !mustAsk {
 		change = &scoped.ChangeError{From: p.from, To: p.to, IsRename: true}
 	}
 	if err := p.planBelongings(change); err != nil {
@@ -37,15 +32,10 @@ func (p *plan) planReaders() (err error) {
 	if err := p.noteGuests(change); err != nil {
 		return err
 	}
-	change.Opened, change.BeyondFolder = p.opened(), p.beyondFolder()
-	if !p.isFile {
-		change.KeepOldName = p.readers.SharedWith(p.from)
-	}
-	change.Writers = writerChangesOf(p.readers, p.pairs())
-	change.Twins = p.readers.Twins(slices.Sorted(maps.Values(p.names))...)
+	change.Opened, change.Writers = p.opened(), writerChangesOf(p.readers, p.pairs())
 	p.change = change
-	hasWarnings := len(change.Webhooks)+len(change.BeyondFolder)+len(change.Writers)+len(change.Twins) > 0
-	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && hasWarnings
+	hasWarnings := len(change.Webhooks)+len(change.Writers) > 0
+	mustAsk = mustAsk || len(change.GuestsReturn) > 0 || p.Interactive && hasWarnings
 	if p.Confirm || !mustAsk {
 		return nil
 	}
@@ -61,15 +51,6 @@ func (p *plan) opened() []string {
 		}
 	}
 	return sortedBare(names)
-}
-
-// beyondFolder names whom a page's own rule lets into a place with another rule. People go by where a page lies.
-func (p *plan) beyondFolder() []string {
-	above := p.readers.Compare(page.Name(p.from).Folder(), page.Name(p.to).Folder())
-	if !p.readers.HasRule(p.from) || above.From == above.To {
-		return nil
-	}
-	return p.readers.BeyondFolder(p.to)
 }
 
 // noteGuests notes the pages whose guest links the move may suspend, or bring back.
@@ -93,26 +74,31 @@ func (p *plan) noteGuests(change *scoped.ChangeError) error {
 	return err
 }
 
-// planBelongings plans what the request wants for attachments, and notes in change what remains.
+// planBelongings plans the files from elsewhere and what is deleted, and notes in change what remains.
 func (p *plan) planBelongings(change *scoped.ChangeError) error {
-	named, err := p.namedFiles()
-	if err != nil {
-		return err
+	var named []NamedFile
+	for _, pair := range p.pairs() {
+		isConcerned := pair.From == p.from || p.readers.Widens(pair.To, pair.From)
+		if !isConcerned || isFile(pair.From) {
+			continue
+		}
+		files, err := p.planFilesElsewhere(owner{from: pair.From, to: pair.To, now: pair.From})
+		if err != nil {
+			return err
+		}
+		named = append(named, files...)
 	}
-	attachments := p.attachments()
-	p.planOriginals(named, attachments)
-	if p.Attachments {
-		maps.Copy(p.names, attachments)
-	}
-	for file := range attachments {
-		if p.names[file] == "" {
-			change.Attachments = append(change.Attachments, file)
+	if !p.isFile && (p.isFolder || !p.LeavesFiles) {
+		if err := p.planDeleted(Pair{p.from, p.to}, p.isWhole); err != nil {
+			return err
 		}
 	}
-	change.Attachments = sortedBare(change.Attachments)
+	if err := p.noteSubpages(change); err != nil {
+		return err
+	}
 	change.Left = p.leftBehind(named)
 	for _, pair := range p.narrowed() {
-		if strings.HasPrefix(pair.From, page.FilesFolder) && p.isLinkedByOthers(pair.From) {
+		if isFile(pair.From) && p.isLinkedByOthers(pair.From) && !p.harmsNobody(pair.From, pair.To) {
 			change.Shared = append(change.Shared, pair.From)
 		}
 	}
@@ -125,38 +111,15 @@ func (p *plan) narrowed() []Pair {
 	return slices.DeleteFunc(p.pairs(), func(pair Pair) bool { return len(p.readers.Compare(pair.From, pair.To).Lose) == 0 })
 }
 
-// isLinkedByOthers reports whether a page that does not move links to a file, even a hidden page.
-func (p *plan) isLinkedByOthers(file string) bool {
-	return slices.ContainsFunc(p.wiki.Links.AllLinkers(file), func(name string) bool { return p.names[name] == "" })
-}
-
-// attachments returns new names for the files that only moving pages link to, and that more people may read
-// than these pages afterwards.
-func (p *plan) attachments() map[string]string {
-	names, taken := map[string]string{}, map[string]bool{}
-	for _, target := range p.names {
-		taken[target] = true
+// noteSubpages notes whether a page that loses readers leaves subpages to them.
+func (p *plan) noteSubpages(change *scoped.ChangeError) error {
+	if p.isFolder || p.isFile || !p.readers.Widens(p.to, p.from) {
+		return nil
 	}
-	for _, pair := range p.narrowed() {
-		renamed := page.Name(pair.To)
-		folder := FolderBeside(p.readers, renamed)
-		if p.WithFiles {
-			folder = string(renamed)
-		}
-		for _, file := range LiveFilesOf(p.wiki, page.Name(pair.From)) {
-			target := page.FilesFolder + path.Join(folder, path.Base(file))
-			if path.Dir(file) == page.FilesFolder+pair.From { // guests get only the files below a page
-				target = page.FilesFolder + path.Join(pair.To, path.Base(file))
-			}
-			change := p.readers.Compare(file, target)
-			switch {
-			case p.names[file] != "", names[file] != "", taken[target], p.wiki.Pages.Exists(target), p.isLinkedByOthers(file):
-			case len(change.Lose) > 0 && len(change.Gain) == 0 && checkWrite(p.readers, Pair{file, target}) == nil:
-				names[file], taken[target] = target, true
-			}
-		}
-	}
-	return names
+	return eachBelow(p.wiki.Pages.Pages, p.from+"/", func(below page.Listed) error {
+		change.HasOpenSubpages = change.HasOpenSubpages || p.readers.Widens(p.to, string(below.Name))
+		return nil
+	})
 }
 
 // FolderBeside returns where to put something beside a page, so that it has no other readers: into the page's folder,

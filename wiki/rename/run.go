@@ -2,6 +2,7 @@ package rename
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,12 +31,12 @@ type Request struct {
 	Allow func(from, to string) error
 	// Confirm accepts that the move changes who can read.
 	Confirm bool
-	// Attachments takes the files along that only the moved pages link to, if they would keep wider readers.
-	Attachments bool
-	// WithFiles takes the files along that lie directly below a page, and its original. Attachments then go below their pages, too.
-	WithFiles bool
-	// WithRule gives the new name the rule that the old one has of its own.
-	WithRule bool
+	// LeavesAttachments leaves the files elsewhere that only the moved pages use, even if they keep wider readers.
+	LeavesAttachments bool
+	// LeavesFiles leaves the files that lie below a page, and its original.
+	LeavesFiles bool
+	// LeavesRule leaves the rule that a page has of its own. Those of a folder then admit nobody beyond its new parent.
+	LeavesRule bool
 	// Interactive says that a person can be asked. What is otherwise a warning about readers or writers then needs Confirm.
 	Interactive bool
 	// Title, if not empty, becomes that of the page From. To may then be the name that the page has.
@@ -85,6 +86,9 @@ type plan struct {
 	updated  map[page.Name]bool  // pages whose links change, by their new names
 	accepted []page.Name         // see Result
 	ownFiles []string            // that stay below the old name
+	isWhole  bool                // no page stays below the old name
+	taken    map[string]bool     // the new names of files and of what is deleted; see freeName
+	deleted  []Pair              // the deleted pages and files that go along
 	change   *scoped.ChangeError // what the move does to readers, also if it needs no confirmation
 }
 
@@ -92,7 +96,7 @@ type plan struct {
 // ones. All other links lead to the same pages as before, even if a moved page now has their
 // short name. Pages that come into the folder during the move stay where they are.
 //
-// The access rules of a folder are copied to its new name first. A move that still changes who can read
+// Its access rules, its own files and what was deleted below it go along. A move that still changes who can read
 // needs r.Confirm. No page gets a link with a name that some of its readers may not know.
 //
 // Errors: *[scoped.ChangeError], *[page.NameError], *[page.EditError], [page.ErrNoPage], [page.ErrPageExists],
@@ -112,11 +116,7 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	}
 	result := p.count()
 	if !r.DryRun {
-		err = p.readers.Save(ctx)
-		if err != nil {
-			return nil, err
-		}
-		result.Commit, err = p.save(ctx, editkind.Move, concerned, steps)
+		result.Commit, err = p.saveWithRules(ctx, concerned, steps)
 	}
 	if err == nil && !r.DryRun && p.change.Narrows() {
 		result.Unconfirmed = p.readers.Unconfirmed(ctx)
@@ -125,10 +125,26 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	return result, err
 }
 
+// saveWithRules saves the rules for the new names, then all commits, and last the rules for the old names.
+func (p *plan) saveWithRules(ctx context.Context, concerned []string, steps []page.Step) (first *storage.Commit, err error) {
+	defer func() { err = errors.Join(err, p.readers.Vacate(ctx)) }()
+	if err := p.readers.Save(ctx); err != nil {
+		return nil, err
+	}
+	first, err = p.save(ctx, editkind.Move, concerned, steps)
+	if err != nil {
+		return first, err
+	}
+	return first, p.moveDeleted(context.WithoutCancel(ctx))
+}
+
 // planSteps returns what moves, and the pages whose links change, with a step for each.
 func (p *plan) planSteps(ctx context.Context) (concerned []string, steps []page.Step, err error) {
 	concerned = slices.SortedFunc(maps.Keys(p.names), pagesFirst)
 	p.links = relinkerUnder(p.readers, p.wiki, p.names)
+	if p.isFolder {
+		p.links.folder = Pair{p.from, p.to}
+	}
 	if p.Title != "" {
 		p.links.retitled = p.from
 	}
@@ -183,6 +199,10 @@ func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
 	p := &plan{
 		Request: r, wiki: w, from: strings.TrimSuffix(from, "/"), to: to, isFile: isFile,
 		names: map[string]string{}, updated: map[page.Name]bool{},
+	}
+	p.readers, err = w.Readers.Plan()
+	if err != nil {
+		return nil, err
 	}
 	err = p.planNames()
 	if err != nil {

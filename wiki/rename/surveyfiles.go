@@ -2,7 +2,6 @@ package rename
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -37,8 +36,12 @@ func (f BelongingsFinder) canMove(rules authz.Rulebook, file, name, folder strin
 	if len(gainers(rules, file, name)) > 0 && len(gainers(rules, file, page.Name(name).Folder())) > 0 {
 		return false
 	}
+	opens := len(gainers(rules, file, name)) > 0
 	needsItToo := func(other string) bool {
 		change := rules.Compare(name, other)
+		if !opens {
+			return len(change.Gain) > 0
+		}
 		return other != name && (!authz.Contains(folder, other) || change.From != change.To)
 	}
 	if slices.ContainsFunc(f.Wiki.Links.AllLinkers(file), needsItToo) {
@@ -54,36 +57,42 @@ func (f BelongingsFinder) MoveFiles(ctx context.Context, author string, files []
 	if err != nil {
 		return nil, err
 	}
-	names, taken := map[string]string{}, map[string]bool{}
-	isFree := func(target, of string) bool {
-		change := readers.Compare(of, target)
-		return !taken[target] && !f.Wiki.Pages.Exists(target) && change.From == change.To
-	}
+	p := &plan{Request: Request{Author: author}, wiki: f.Wiki, readers: readers, names: map[string]string{}}
 	for _, file := range files {
-		if !file.Fixable || names[file.Name] != "" {
+		if !file.Fixable || p.names[file.Name] != "" {
 			continue
 		}
-		target := nameBelow(file, 1)
-		for number := 2; !isFree(target, file.Of); number++ {
-			target = nameBelow(file, number)
+		if err := p.enter(file.Name, p.freeName(page.FilesFolder+path.Join(file.Of, path.Base(file.Name)))); err != nil {
+			return nil, err
 		}
-		names[file.Name], taken[target] = target, true
 	}
-	if len(names) == 0 {
+	if len(p.names) == 0 {
 		return nil, nil
 	}
-	if err := Files(ctx, f.Wiki, author, names); err != nil {
+	if err := p.saveFiles(ctx); err != nil {
 		return nil, err
 	}
-	return slices.Sorted(maps.Keys(taken)), nil
+	return slices.Sorted(maps.Values(p.names)), nil
 }
 
-// nameBelow returns a name for a file below its page. From the second on, they are numbered as the editor does it.
-func nameBelow(file authz.Belonging, number int) string {
-	title := path.Base(file.Name)
-	if number > 1 {
-		ending := path.Ext(title)
-		title = fmt.Sprintf("%s-%d%s", strings.TrimSuffix(title, ending), number, ending)
+// Spelling implements [authz.Belongings].
+func (f BelongingsFinder) Spelling(ctx context.Context, folder string) (string, error) {
+	if err := f.Wiki.Links.Await(ctx); err != nil {
+		return "", err
 	}
-	return page.FilesFolder + file.Of + "/" + title
+	var others []string
+	for _, name := range f.Names() {
+		for above := range authz.Folders(name) {
+			if above == folder {
+				return folder, nil
+			}
+			if strings.EqualFold(above, folder) {
+				others = append(others, above)
+			}
+		}
+	}
+	if len(others) == 0 {
+		return folder, nil
+	}
+	return slices.Min(others), nil
 }

@@ -21,18 +21,25 @@ import (
 // The nil Readers is a wiki without rules. It is safe for concurrent use.
 type Readers struct {
 	rules     authz.Rules
-	occupied  func(folder string) (bool, error)
+	places    Places
 	outsiders Outsiders // may be nil
 	by        authz.Principal
 }
 
-// NewReaders returns the readers by some rules, which may be nil. occupied reports whether any page or file,
-// hidden or not, has a name or lies below it.
-func NewReaders(rules authz.Rules, occupied func(folder string) (bool, error)) *Readers {
+// Places says what stands under names, hidden or not. A folder includes the page or file of its name.
+type Places interface {
+	// IsOccupied reports whether a folder has a page or file.
+	IsOccupied(folder string) (bool, error)
+	// EverHeld is IsOccupied with deleted and renamed ones, whose revisions stay under their names.
+	EverHeld(folder string) (bool, error)
+}
+
+// NewReaders returns the readers by some rules, which may be nil.
+func NewReaders(rules authz.Rules, places Places) *Readers {
 	if rules == nil {
 		return nil
 	}
-	return &Readers{rules: rules, occupied: occupied}
+	return &Readers{rules: rules, places: places}
 }
 
 // For returns the readers for a principal's moves. Without it, moves are the node's own, and take all rules along.
@@ -51,7 +58,10 @@ func (r *Readers) MayWrite(name string) bool {
 }
 
 // IsOccupied reports whether any page or file, hidden or not, has a name or lies below it. r must not be nil.
-func (r *Readers) IsOccupied(name string) (bool, error) { return r.occupied(name) }
+func (r *Readers) IsOccupied(name string) (bool, error) { return r.places.IsOccupied(name) }
+
+// EverHeld is [Readers.IsOccupied] with deleted and renamed pages and files.
+func (r *Readers) EverHeld(name string) (bool, error) { return r.places.EverHeld(name) }
 
 // Rulebook returns the present rules as the principal may know them. It is nil if r is.
 func (r *Readers) Rulebook() (authz.Rulebook, error) {
@@ -105,11 +115,16 @@ func (r *Readers) IsClosed(name string) bool { return r.Widens(name, "") }
 type Plan struct {
 	book    authz.Rulebook // nil without rules
 	readers *Readers
-	copies  []string
+	moves   []ruleMove
 }
 
 // HasRules reports whether any two names can have different readers.
 func (p *Plan) HasRules() bool { return p.book != nil }
+
+// HasBorders reports whether there is a rule below the top of the wiki that the mover may know.
+func (p *Plan) HasBorders() bool {
+	return p.book != nil && slices.ContainsFunc(p.book.Folders(), func(folder string) bool { return folder != "" })
+}
 
 // Compare returns who would gain and lose the right to read a text that moves from one name to another.
 func (p *Plan) Compare(from, to string) authz.ReaderChange {
@@ -138,41 +153,8 @@ func (p *Plan) CheckWrite(name string) error {
 	return p.readers.by.CheckWrite(name)
 }
 
-// Follow lets the rules of a folder follow it, unless its new name has pages or rules.
-func (p *Plan) Follow(from, to string) error {
-	if p.book == nil {
-		return nil
-	}
-	occupied, err := p.readers.occupied(to)
-	if err != nil || occupied {
-		return err
-	}
-	copies, err := p.book.Follow(from, to)
-	p.copies = append(p.copies, copies...)
-	return err
-}
-
 // HasRule reports whether a name has a rule of its own.
-func (p *Plan) HasRule(name string) bool { return p.Compare(name, name).From == name }
-
-// Keep lets the rule that a page has of its own follow it, unless the new name has one.
-func (p *Plan) Keep(from, to string) error {
-	if !p.HasRule(from) {
-		return nil
-	}
-	occupied, err := p.readers.occupied(to)
-	if err != nil || occupied && p.HasRule(to) {
-		return err
-	}
-	if occupied {
-		return errOccupied()
-	}
-	planned, err := p.book.Keep(from, to)
-	if planned && !slices.Contains(p.copies, to) {
-		p.copies = append(p.copies, to)
-	}
-	return err
-}
+func (p *Plan) HasRule(name string) bool { return p.Compare(name, name).From == shown(name) }
 
 func errOccupied() error {
 	return &page.EditError{Field: "to", Why: "the page's rule would also hold for what is there already"}
@@ -184,7 +166,7 @@ func (p *Plan) Copy(from, to string, withRule bool) error {
 	if p.book == nil {
 		return nil
 	}
-	occupied, err := p.readers.occupied(to)
+	occupied, err := p.IsOccupied(to)
 	switch {
 	case err != nil:
 		return err
@@ -203,17 +185,6 @@ func (p *Plan) BeyondFolder(name string) []string {
 	return p.Compare(page.Name(name).Folder(), name).Gain
 }
 
-// SharedWith names whom the own rule of a name lets in, beyond the readers of its folder. The rule stays when the page moves.
-func (p *Plan) SharedWith(name string) []string {
-	if !p.HasRule(name) || p.readers.by.Accounts && !p.readers.by.CanRead(name) {
-		return nil
-	}
-	return p.BeyondFolder(name)
-}
-
-// Copies returns the folders that get a rule by [Plan.Follow] and [Plan.Keep].
-func (p *Plan) Copies() []string { return p.copies }
-
 // Save writes the planned rules. Call it before the first page moves.
 func (p *Plan) Save(ctx context.Context) error {
 	if p.book == nil {
@@ -230,24 +201,24 @@ type ChangeError struct {
 	From, To string
 	Changes  []authz.ReaderChange // one for each pair of rules
 	IsRename bool                 // otherwise the text is an edit, an old revision or a template
-	// Left are the files that would stay behind, and Attachments those of them that the mover can take along.
-	Left, Attachments []string
+	// Left are the files that would stay behind.
+	Left []string
+	// HasOpenSubpages says that pages below From stay, and have readers whom it loses.
+	HasOpenSubpages bool
 	// Webhooks are the IDs of those that would tell of the closed page.
 	Webhooks []string
 	// GuestsLeave and GuestsReturn are the pages whose guest links may be suspended, and may work again.
 	GuestsLeave, GuestsReturn []string
 	// Shared are files that would go to fewer readers, although pages that stay use them too.
 	Shared []string
-	// BeyondFolder names who may not read the new folder, and keeps the page by its own rule.
-	BeyondFolder []string
-	// KeepOldName names who would also read a new page at the old name; see [Plan.SharedWith].
-	KeepOldName []string
+	// KeptOpen are the new names whose own rules admit people who may not read the closed folder that they come into.
+	KeptOpen Exposure
+	// OpenedPast are the new names whose rules would also show the revisions of what has stood there before.
+	OpenedPast Exposure
 	// Opened are the other pages and the files that gain readers.
 	Opened []string
 	// Writers says who gains and loses the right to edit, once for each pair of rules.
 	Writers []authz.ReaderChange
-	// Twins are new names that miss a closed folder only by their capitals.
-	Twins []Twin
 }
 
 // Narrows reports whether somebody would lose the right to read.
@@ -262,7 +233,7 @@ func (e *ChangeError) Narrows() bool {
 
 // KeepsReaders reports whether the same people, guests and webhooks get the text afterwards.
 func (e *ChangeError) KeepsReaders() bool {
-	return len(e.Changes)+len(e.Webhooks)+len(e.GuestsReturn) == 0
+	return len(e.Changes)+len(e.Webhooks)+len(e.GuestsReturn)+len(e.OpenedPast.Names) == 0
 }
 
 // Is makes it an [ErrChange].
@@ -270,11 +241,7 @@ func (e *ChangeError) Is(target error) bool { return target == ErrChange }
 
 // Problem describes it for the API.
 func (e *ChangeError) Problem() (status int, code, next string) {
-	next = `if that is intended, send "confirm": true`
-	if len(e.Attachments) > 0 {
-		next += `; "attachments": true takes the attachments along`
-	}
-	return http.StatusConflict, "readers_change", next
+	return http.StatusConflict, "readers_change", `if that is intended, send "confirm": true`
 }
 
 func shown(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }

@@ -78,28 +78,3 @@ func otherSpelling(name, closed string) string {
 	}
 	return ""
 }
-
-// Twin is a name that misses a closed folder only by its capitals, as "hr/Pay" misses "HR".
-type Twin struct{ Name, Folder string }
-
-// In returns the warning about t in a language.
-func (t Twin) In(lang i18n.Language) string {
-	return lang.T("“%s” is not in the closed folder “%s”, because capitals count", shown(t.Name), t.Folder)
-}
-
-// Twins returns, for each closed folder that the mover may read, the first of names that misses it by its capitals,
-// and so has more readers.
-func (p *Plan) Twins(names ...string) (twins []Twin) {
-	if p.book == nil || len(names) == 0 {
-		return nil
-	}
-	for _, closed := range p.book.Folders() {
-		for _, name := range names {
-			if otherSpelling(shown(name), closed) != "" && p.Widens(closed, name) {
-				twins = append(twins, Twin{name, closed})
-				break
-			}
-		}
-	}
-	return twins
-}

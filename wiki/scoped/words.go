@@ -40,16 +40,7 @@ func (e *ChangeError) In(lang i18n.Language) string {
 
 // Warnings says what a rename that goes ahead leaves to others than its readers.
 func (e *ChangeError) Warnings() []string {
-	warnings := append(e.remains(i18n.English), e.sideEffects(i18n.English)...)
-	if len(e.KeepOldName) > 0 {
-		warnings = append(warnings, AboutOldName(i18n.English, e.From, e.KeepOldName))
-	}
-	return warnings
-}
-
-// AboutOldName says that the people of [Plan.SharedWith] keep a name that a page leaves.
-func AboutOldName(lang i18n.Language, name string, sharedWith []string) string {
-	return lang.T("“%s” keeps its rule for the old revisions, so %s can also read a new page of that name", name, people(lang, sharedWith))
+	return append(e.remains(i18n.English), e.sideEffects(i18n.English)...)
 }
 
 // Summary names the folders and the people.
@@ -71,7 +62,7 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 		parts = append(parts, lang.T("%d more folders change", more))
 	}
 	parts = append(parts, e.sideEffects(lang)...)
-	if e.KeepsReaders() || len(e.Changes) == 0 && len(e.BeyondFolder) > 0 {
+	if e.KeepsReaders() {
 		return strings.Join(parts, "; ")
 	}
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
@@ -82,8 +73,11 @@ func (e *ChangeError) sideEffects(lang i18n.Language) []string {
 	parts := api.Map(e.Webhooks, func(id string) string {
 		return lang.T("the webhook %s obeys no rules, and gets the page names, summaries and comments of “%s”", id, e.To)
 	})
-	if len(e.BeyondFolder) > 0 {
-		parts = append(parts, lang.T("its own rule keeps “%s” open to %s, who cannot read its new folder", e.To, people(lang, e.BeyondFolder)))
+	for _, name := range e.KeptOpen.Names[:min(len(e.KeptOpen.Names), maxListed)] {
+		parts = append(parts, lang.T("its own rule keeps “%s” open to %s, who cannot read its new folder", name, people(lang, e.KeptOpen.People)))
+	}
+	if past := e.OpenedPast; len(past.Names) > 0 {
+		parts = append(parts, lang.T("%s can then also read the revisions of what has stood at %s before", people(lang, past.People), list(lang, past.Names)))
 	}
 	if len(e.Opened) > 0 {
 		parts = append(parts, lang.T("the new readers also get %s", list(lang, e.Opened)))
@@ -96,9 +90,6 @@ func (e *ChangeError) sideEffects(lang i18n.Language) []string {
 	}
 	if len(e.Shared) > 0 {
 		parts = append(parts, lang.T("some readers of other pages lose the files %s", list(lang, e.Shared)))
-	}
-	for _, twin := range e.Twins[:min(len(e.Twins), maxListed)] {
-		parts = append(parts, twin.In(lang))
 	}
 	return append(parts, e.writerChanges(lang)...)
 }
@@ -121,6 +112,9 @@ func (e *ChangeError) writerChanges(lang i18n.Language) (parts []string) {
 
 // remains returns sentences about what keeps its readers.
 func (e *ChangeError) remains(lang i18n.Language) (sentences []string) {
+	if e.HasOpenSubpages {
+		sentences = append(sentences, lang.T("The pages below it stay behind, and keep their readers; to take them along, move “%s”", e.From+"/"))
+	}
 	if len(e.Left) > 0 {
 		sentences = append(sentences, lang.T("These files stay behind, and keep their readers: %s", list(lang, e.Left)))
 	}

@@ -80,7 +80,7 @@ func (s *Server) updateActivity(log *activityLog) error {
 		}
 		for _, r := range revisions {
 			fork := log.forks.add(r)
-			if api.IsAutomaticMerge(r.Commit) {
+			if editkind.IsHousekeeping(r.Commit) {
 				continue
 			}
 			a := activityOf(r)
@@ -101,7 +101,7 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 	}
 	revisions, err := s.revisionsOf(arrivals, after, next)
 	for _, r := range revisions {
-		if r.Log.Node == s.Node && !api.IsAutomaticMerge(r.Commit) {
+		if r.Log.Node == s.Node && !editkind.IsHousekeeping(r.Commit) {
 			a := activityOf(r)
 			a.Move = s.Pages.MoveOf(r.Commit)
 			changes = append(changes, a)

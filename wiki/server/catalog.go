@@ -51,33 +51,6 @@ func hasServiceList(text []byte) bool {
 	return bytes.Contains(text, []byte("services")) && len(markdown.ServiceLists(string(text))) > 0
 }
 
-// isOccupied reports whether any page or file has a name or lies below it.
-func (s *Server) isOccupied(folder string) (bool, error) {
-	pages := s.Pages
-	if pages.Exists(folder) || pages.Exists(page.FilesFolder+folder) {
-		return true, nil
-	}
-	if s.Catalog.Count(folder) > 0 { // also pages that come with the program
-		return true, nil
-	}
-	for after := ""; ; {
-		below, next, err := pages.Pages(folder+"/", after, 1)
-		if err != nil || len(below) > 0 {
-			return len(below) > 0, err
-		}
-		if after = next; next == "" {
-			break
-		}
-	}
-	for after := ""; ; {
-		files, next, err := pages.Files(folder+"/", after, 1)
-		if err != nil || len(files) > 0 || next == "" {
-			return len(files) > 0, err
-		}
-		after = next
-	}
-}
-
 // linksWait is how long a new page waits for the catalog to read the links of earlier saves.
 const linksWait = time.Second
 

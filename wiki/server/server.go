@@ -75,7 +75,7 @@ func New(cfg Config) (*Server, error) {
 
 // openPages fills the view that hides nothing.
 func (s *Server) openPages(cfg *Config) {
-	s.Readers = scoped.NewReaders(cfg.Authority, s.isOccupied)
+	s.Readers = scoped.NewReaders(cfg.Authority, places{s})
 	s.Pages = page.NewService(page.Config{
 		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: cfg.Clock, Logger: s.Log,
 		CheckReaders: s.Readers.Check, MayCarry: s.Readers.MayCarry, CheckName: s.Readers.CheckCapitals, KeepLinks: s.keepLinks,

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/page/lineage"
 	"github.com/erwik/erwik/wiki/scoped"
 )
@@ -50,7 +51,7 @@ func editsOf(ctx context.Context, store page.Store, pages *page.Service, request
 }
 
 func isBy(c *storage.Commit, author string) bool {
-	if api.IsAutomaticMerge(c) { // it only bears the names of the writers
+	if editkind.IsHousekeeping(c) { // it only bears the names of the writers, or of the mover
 		return false
 	}
 	return strings.EqualFold(c.Author.Name, author) || isSentBy(c, author)

@@ -25,13 +25,8 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 			return "see: erwik file log PATH"
 		}
 		return "see: erwik page log PATH"
-	case "confirm":
+	case "confirm", "readers_change":
 		return "to go ahead, add --yes"
-	case "readers_change":
-		return strings.NewReplacer(
-			`if that is intended, send "confirm": true`, "to go ahead, add --yes",
-			`"attachments": true`, "--attachments",
-		).Replace(p.Next)
 	case "conflict":
 		heads := strings.Join(p.Heads, ",")
 		if isFile && method == http.MethodDelete {

@@ -97,7 +97,7 @@ func Of(c *storage.Commit) Kind {
 	switch mark := Kind(c.Committer.Email); mark {
 	case Edit, Move, Revert, Takeback, Carry, Import:
 		return mark
-	case namedMove:
+	case namedMove, MoveOfDeleted:
 		return Move
 	case Duplicate, FolderDeletion, KeptApart, coedit.CommitterAddress:
 		return Edit

@@ -3,10 +3,10 @@ package history
 import (
 	"slices"
 
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -63,7 +63,7 @@ func (r *changeReader) peek() (*storage.Revision, error) {
 		if len(r.batch) == 0 {
 			return nil, nil
 		}
-		if c := &r.batch[0]; r.filter.has(c) && !r.isOldName(c) && !api.IsAutomaticMerge(c.Commit) {
+		if c := &r.batch[0]; r.filter.has(c) && !r.isOldName(c) && !editkind.IsHousekeeping(c.Commit) {
 			return c, nil
 		}
 		r.take()

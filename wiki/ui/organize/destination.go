@@ -40,6 +40,9 @@ type destination struct {
 // says so.
 func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) destination {
 	n := destination{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
+	if !isCopy {
+		n.withRule = !leavesRule(form)
+	}
 	if n.isTyped = form.Has("to"); n.isTyped {
 		n.to = strings.TrimSpace(form.Get("to"))
 		if strings.HasSuffix(n.to, "/") {
@@ -64,6 +67,10 @@ func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) de
 	}
 	return n
 }
+
+// leavesRule reports whether the form for moving a page has offered to take its access rule along, and the user has
+// unticked that. Other forms that move a page, such as Undo, have no such box, and the rule goes along.
+func leavesRule(form url.Values) bool { return form.Has("offers_rule") && !form.Has("rule") }
 
 // keepsName reports whether the named page must keep its name when it gets a new title. That holds for Home and for the
 // index page of a folder, such as "Team/README", which would lose their role under another name.
@@ -102,9 +109,8 @@ func (n destination) boxes() string { return fmt.Sprint(n.withRule, n.withBelow)
 // isConfirmed reports whether the user has confirmed, in form, a move or copy that changes who can read a page. A
 // confirmation counts only for the destination name and the checkboxes that it was given for. If the user has changed
 // either since, other people might gain access, so the question must be asked again.
-func isConfirmed(form url.Values, to string) bool {
-	ticked := destination{withRule: form.Has("rule"), withBelow: form.Has("below")}
-	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == ticked.boxes())
+func isConfirmed(form url.Values, chosen destination) bool {
+	return form.Get("confirm") == chosen.to && (!form.Has("asked") || form.Get("asked") == chosen.boxes())
 }
 
 // futureReaders returns a sentence that says who will be able to read a page after it is moved or copied to the
@@ -133,9 +139,7 @@ func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 		return plan.Copy(from, to, n.withRule)
 	}
 	if n.withBelow || !h.Wiki.Pages.IsLive(n.from) {
-		if err := plan.Follow(from, to); err != nil {
-			return err
-		}
+		return plan.Follow(from, to, !n.withRule)
 	}
 	if n.withRule {
 		return plan.Keep(from, to)

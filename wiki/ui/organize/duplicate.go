@@ -73,7 +73,7 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen d
 func (h *Handler) Duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
 	chosen := h.destinationIn(form, e.Name, true)
 	to := chosen.to
-	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
+	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, chosen)}
 	var redirected []page.Name
 	_, err := h.Wiki.Save(w, r, func() (_ page.Saved, err error) {
 		if chosen.refusal != nil {

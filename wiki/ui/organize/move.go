@@ -76,21 +76,17 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
-		show.Confirm, show.Attachments = true, change.Attachments
+		show.Confirm = true
 		show.KeepsReaders = change.KeepsReaders()
-		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
+		show.KeepsRule = change.KeepsReaders() && len(change.KeptOpen.Names) > 0
 	}
 	if readers, err := h.Wiki.Readers.Plan(); err == nil {
-		show.HasRule = p.Live && readers.HasRule(string(name))
-		if sharedWith := readers.SharedWith(string(name)); len(sharedWith) > 0 {
-			text := h.Lang.T("%s.", scoped.AboutOldName(h.Lang, string(name), sharedWith))
-			show.Notices = append(show.Notices, web.Notice{Text: text})
-		}
+		show.HasRule = readers.HasRule(string(name))
 	}
 	if last.form != nil {
-		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
+		show.LeavesRule, show.LeavesBelow = leavesRule(last.form), !last.form.Has("below")
 	}
-	chosen.withRule, chosen.withBelow = show.HasRule && !show.LeavesRule, p.Live && below > 0 && !show.LeavesBelow
+	chosen.withRule, chosen.withBelow = !show.LeavesRule, p.Live && below > 0 && !show.LeavesBelow
 	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
 	links, isComplete, err := h.linksInto(r.Context(), name, !p.Live || chosen.withBelow)
 	if err != nil {
@@ -171,8 +167,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 	chosen := h.destinationIn(f.Values, f.Name, false)
 	m := rename.Request{
 		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
-		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"),
-		WithRule: chosen.withRule, Retitle: true,
+		Confirm: isConfirmed(f.Values, chosen), LeavesRule: !chosen.withRule, Retitle: true,
 	}
 	staysInPlace := chosen.to == string(f.Name)
 	if h.Wiki.Pages.Exists(string(f.Name)) && (!staysInPlace || chosen.title != h.Titles.Of(f.Name)) {
@@ -198,7 +193,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m rename.Request) error {
 	below := strings.HasSuffix(m.From, "/")
 	joins := below && m.From != m.To+"/" && h.Wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
-	m.WithFiles, m.Interactive = true, true
+	m.Interactive = true
 	moved, err := h.Wiki.Move(w, r, m)
 	if err != nil {
 		return err

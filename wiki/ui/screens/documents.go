@@ -55,10 +55,9 @@ type Rename struct {
 	*web.Chrome
 	Notices     []web.Notice
 	Base, To    string
-	Confirm     bool     // the move changes who can read
-	Attachments []string // files that the move can take along
-	Below       int      // pages in the folder of its name
-	IsFolder    bool     // there is no page of this name, only a folder
+	Confirm     bool // the move changes who can read
+	Below       int  // pages in the folder of its name
+	IsFolder    bool // there is no page of this name, only a folder
 	Updated     []web.ListItem
 	MoreUpdated string // that there are more, or empty
 	HasRule     bool   // the page has one of its own

@@ -13,7 +13,7 @@ erwik page ls Guides/
 erwik page diff Guides/Install
 erwik page blame Guides/Install
 erwik page revert Guides/Install 9f3c2ab
-erwik page mv Drafts/Offer Sales/Offer --with-files
+erwik page mv Drafts/Offer Sales/Offer
 erwik page rm Sales/Offer -m "outdated"
 erwik page restore Sales/Offer
 erwik page undo --by agent --since 2h --dry-run

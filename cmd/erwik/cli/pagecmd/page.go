@@ -104,8 +104,7 @@ func (a app) pageMove() *cobra.Command {
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: a.Yes}
-			body.Attachments = attachments
-			body.WithFiles, body.WithRule = withFiles, withRule
+			body.Attachments, body.WithFiles, body.WithRule = &attachments, &withFiles, &withRule
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
 				if err != nil {
@@ -122,8 +121,8 @@ func (a app) pageMove() *cobra.Command {
 		},
 	}))
 	cli.ExplainYes(c, "move it even if that changes who can read")
-	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
-	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
-	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
+	c.Flags().BoolVar(&attachments, "attachments", true, "take the files that only it uses along into a closed folder")
+	c.Flags().BoolVar(&withFiles, "with-files", true, "take the files along that lie below the page")
+	c.Flags().BoolVar(&withRule, "with-rule", true, "take the access rule along that the page has of its own")
 	return c
 }

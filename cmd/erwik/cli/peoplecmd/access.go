@@ -18,9 +18,9 @@ import (
 
 func (a app) accessCommand() *cobra.Command {
 	list := a.ForAdmin(&cobra.Command{Use: "ls", Short: "List the rules", Args: cobra.NoArgs}, func(c cli.Call) error {
-		return cli.PrintList(c, "access/rules", "FOLDER\tREAD\tWRITE", func(r api.Rule) []string {
+		return cli.PrintList(c, "access/rules", "FOLDER\tREAD\tWRITE\tNOTE", func(r api.Rule) []string {
 			a.PrintWarnings(r.Warnings)
-			return []string{r.Folder, r.Read, r.Write}
+			return []string{r.Folder, r.Read, r.Write, noteOf(r)}
 		})
 	})
 	remove := a.ForAdmin(&cobra.Command{Use: "rm FOLDER", Short: "Let a folder follow its parent again", Args: cobra.ExactArgs(1)}, func(c cli.Call) error {
@@ -32,6 +32,17 @@ func (a app) accessCommand() *cobra.Command {
 	}, checkAccess)
 	return cli.Parent(&cobra.Command{Use: "access", Short: "Set who may read and write folders"}, a.accessSet(),
 		list, remove, check, a.linkCommand(), a.personalCommand())
+}
+
+// noteOf says how a rule differs from one that "access set" has written, or is empty.
+func noteOf(r api.Rule) string {
+	switch {
+	case r.IsVacated:
+		return "old name"
+	case len(r.Adds) > 0:
+		return "follows its folder, and adds " + strings.Join(r.Adds, ",")
+	}
+	return ""
 }
 
 func (a app) accessSet() *cobra.Command {
@@ -57,7 +68,7 @@ token, users may set rules within their personal folder.`,
 	})
 	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
-	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that would stay more open below their pages")
+	request.Attachments = c.Flags().Bool("attachments", true, "move files that would stay more open below their pages")
 	c.Flags().BoolVar(&request.OpenFiles, "open-files", false, "move files that some readers would lack below their pages, which opens them")
 	return c
 }
@@ -73,7 +84,7 @@ func (a app) reportBelongings(rule api.Rule) {
 		fmt.Fprintln(a.Stderr, "to open the missing files to the readers of their pages, repeat this with --open-files")
 	}
 	if len(rule.Movable) > 0 {
-		fmt.Fprintln(a.Stderr, "to move the files below their pages, repeat this with --attachments")
+		fmt.Fprintln(a.Stderr, "to move the files below their pages, repeat this without --attachments=false")
 	}
 }
 
