@@ -60,7 +60,7 @@ func TestOldRevisionsFollowThePresentName(t *testing.T) {
 	old := o.hana.writeOldWord("Notes", 1)
 	o.hana.writeOldWord("Notes", 2)
 	o.hana.move("Notes", "Draft")
-	for _, path := range []string{"/Notes?rev=" + old, "/Notes?history", "/-/recent", "/-/recent.atom"} { // fills the caches
+	for _, path := range []string{"/Notes?rev=" + old, "/Notes?history&name", "/-/recent", "/-/recent.atom"} { // fills the caches
 		edgar.want(200, "GET", path, "", oldWord)
 	}
 
