@@ -148,6 +148,15 @@ func TestNewNameTakesNoLinksByOtherRoutes(t *testing.T) {
 	o.hana.wantSource("Offers", "[[Far/Away/Fees|Costs]] [[Far/Away/Fees|Dues]] ![[Shop/a.png]] [[Aims|Plan]]")
 }
 
+func TestRefusedImportChangesNoLink(t *testing.T) {
+	o := newRuledOffice(t)
+	o.root.enter("Shop/Rules", "a")
+	o.root.enter("Start", "[[Rules]]")
+	o.hana.send("POST", "import/items", `{"source": "x", "items": [{"path": "Rules", "text": "new"}]}`)
+	o.root.want(404, "GET", "pages/Rules", "")
+	o.root.wantSource("Start", "[[Rules]]")
+}
+
 func TestLinksStayWhereTheNewNameIsMeant(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

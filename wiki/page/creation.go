@@ -44,9 +44,10 @@ func (s *Service) CheckNewName(name string) error {
 	return s.checkName(name)
 }
 
-// Note adds a name to a creation, unless it has a page or file, or a deleted one: links may have meant that.
+// Note adds a name to a creation, unless it has a page or file, or a deleted one: links may have meant that. A name
+// whose save will be refused changes no link either.
 func (s *Service) Note(c *Creation, name string, text []byte) {
-	if s.Exists(name) || s.Holds(Name(name)) && s.RenamedTo(Name(name)) == "" {
+	if s.checkWrite(name) != nil || s.Exists(name) || s.Holds(Name(name)) && s.RenamedTo(Name(name)) == "" {
 		return
 	}
 	if c.Texts == nil {
