@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func TestFolderIsRenamedOnlyAsAWhole(t *testing.T) {
@@ -58,13 +59,12 @@ func newWatchedFolder(t *testing.T) (o office, dir string) {
 func (o office) wantFolderAt(want string) {
 	t := o.rita.t
 	t.Helper()
-	if err := o.rita.node.wiki.Catalog.Await(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	got := cmp.Or(o.rita.send("GET", "/Projects", "").Header().Get("Location"), "/Projects")
-	if got != "/"+want {
-		t.Errorf("the old address leads to %q, want %q", got, want)
-	}
+	timing.Eventually(t, "the old address is right", func() error {
+		if got := cmp.Or(o.rita.send("GET", "/Projects", "").Header().Get("Location"), "/Projects"); got != "/"+want {
+			return fmt.Errorf("it leads to %q, want %q", got, want)
+		}
+		return nil
+	})
 	watches := decoded[api.Watches](t, o.rita.want(200, "GET", "watches", ""))
 	if !slices.Equal(watches.Items, []string{want}) {
 		t.Errorf("rita watches %q, want %q", watches.Items, want)

@@ -42,6 +42,7 @@ func TestOtherCapitalsOfClosedNameAreRefused(t *testing.T) {
 	const item = `{"source": "x", "items": [{"path": "hr/Review", "text": "4000"}, {"path": "Fine", "text": "a"}]}`
 	o.hana.want(409, "PUT", "pages/hr/Review", `{"text": "4000"}`, `"code":"other_capitals"`, `"to":"HR/Review"`)
 	o.hana.want(409, "PUT", "pages/Hr", `{"text": "4000"}`, `"to":"HR"`)
+	o.hana.want(409, "POST", "move", `{"from": "Open", "to": "hr/Open", "confirm": true}`, `"to":"HR/Open"`)
 	o.hana.want(409, "PUT", "/-/files/hr/pay.txt", "4000", `"to":"HR/pay.txt"`)
 	o.hana.want(200, "POST", "import/items", item, `"outcome":"failed"`, "“HR/Review”", `"outcome":"created"`)
 	o.operator.want(200, "POST", "import", `{"path": "hr/Review", "text": "4000"}`, `"failed":1`, "“HR/Review”")
@@ -65,6 +66,7 @@ func TestExistingNameInOtherCapitalsGoesOnWorking(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.create("pay/Old", "a")
+	o.hana.create("Pay/Start", "a")
 	o.operator.restrict("Pay", "hana", "hana")
 	o.hana.overwrite("pay/Old", "b")
 	o.hana.want(201, "PUT", "/-/files/pay/Old/picture.png", "a")

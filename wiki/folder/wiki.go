@@ -153,7 +153,8 @@ func unfitByCapitals(err error) error {
 // isOfRound reports whether the folder has saved a revision since it was last in sync. Files that came together are
 // taken in one by one, and their links mean what they mean when all are there.
 func (f *Folder) isOfRound(r storage.Revision) bool {
-	return r.Arrival > f.round.Load() && r.Log.Node == f.cfg.Store.Node() && r.Author.Name == f.cfg.Author
+	author, _ := page.ParseAuthor(f.cfg.Author) // with an invalid one, nothing is saved
+	return r.Arrival > f.round.Load() && r.Log.Node == f.cfg.Store.Node() && r.Author.Name == author
 }
 
 func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) {
