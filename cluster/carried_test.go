@@ -43,8 +43,8 @@ func TestCarriedMemberCountsAtTheWholeSite(t *testing.T) {
 			if got := n.presentAnnouncements()[far.self]; !slices.Equal(got, far.cfg.Capabilities) || n.NameOf(far.self) != "far" {
 				t.Errorf("%s knows %q with %q", n.cfg.Name, n.NameOf(far.self), got)
 			}
-			if have, of, _ := n.Spread(page.Hash); have > 2 || of != 3 {
-				t.Errorf("%s: on %d of %d nodes", n.cfg.Name, have, of)
+			if s := n.Spread(page.Hash); s.Have > 2 || s.Of != 3 {
+				t.Errorf("%s: on %d of %d nodes", n.cfg.Name, s.Have, s.Of)
 			}
 		}
 

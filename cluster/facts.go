@@ -33,21 +33,21 @@ func (n *Node) ListHash() (sum uint64) {
 	return sum
 }
 
-// Spread returns how many of all nodes have a commit. took is the time until all
-// nodes had it, or 0 if unknown.
-func (n *Node) Spread(h storage.Hash) (have, of int, took time.Duration) {
+// Spread returns how many of all nodes have a commit.
+func (n *Node) Spread(h storage.Hash) (s api.Spread) {
 	at, err := n.locate(h)
 	n.coreMu.Lock()
 	defer n.coreMu.Unlock()
 	if err != nil {
-		_, of = n.spread(storage.LogID{}, 0)
-		return 0, of, 0
+		_, s.Of = n.spread(storage.LogID{}, 0)
+		return s
 	}
-	have, of = n.spread(at.Log, at.UpTo)
-	if have >= of && !n.anyCarried(n.core) { // the core has timed the network only
-		took = n.core.SpreadTime(h)
+	s.Have, s.Of = n.spread(at.Log, at.UpTo)
+	s.Unknown = min(n.core.Untold(at.Log, at.UpTo), max(0, s.Of-s.Have))
+	if s.Have >= s.Of && !n.anyCarried(n.core) { // the core has timed the network only
+		s.Took = float64(n.core.SpreadTime(h).Microseconds()) / 1000
 	}
-	return have, of, took
+	return s
 }
 
 // cachedPlaces is for how many commits a page view needs neither the database nor its write lock.

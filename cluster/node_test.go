@@ -92,8 +92,8 @@ func TestNodesJoinAndConverge(t *testing.T) {
 	}
 	last := save(t, a.cfg.Store, "Last.md", "x")
 	timing.Eventually(t, "the save is known to be on 3 of 3", func() error {
-		if have, of, took := a.Spread(last.Hash); have != 3 || of != 3 || took <= 0 {
-			return fmt.Errorf("on %d of %d after %s", have, of, took)
+		if s := a.Spread(last.Hash); s.Have != 3 || s.Of != 3 || s.Took <= 0 {
+			return fmt.Errorf("on %d of %d after %v ms", s.Have, s.Of, s.Took)
 		}
 		return nil
 	})

@@ -113,3 +113,15 @@ func TestOverviewCountsOnlyCurrentCopies(t *testing.T) {
 		server.await("/-/admin", "On 2 nodes")
 	})
 }
+
+func TestNodeWithoutALinkIsNotCountedAsLacking(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		server, _, second := startBehindServer(t, memnet.NewLine(time.Millisecond, 100<<20))
+		second.await(headerPath, "3 of 3 nodes in sync")
+		server.create("Hours", "Closed on Mondays.")
+		server.await("/Hours", "on all 3 nodes")
+		second.await("/Hours", `data-spread="whole">on at least 2 of 3 nodes`)
+		second.want(200, "GET", "pages/Hours", "", `"nodes":{"have":2,"of":3,"unknown":1}`)
+		second.wantWithout("/-/admin", "catching up")
+	})
+}

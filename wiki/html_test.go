@@ -453,7 +453,7 @@ func TestHotPageFollowsEveryChange(t *testing.T) {
 // wide is a mesh that has spread everything to two of three nodes.
 type wide struct{ server.Alone }
 
-func (wide) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 3, 0 }
+func (wide) Spread(storage.Hash) api.Spread { return api.Spread{Have: 2, Of: 3} }
 
 func TestSpreadIsShown(t *testing.T) {
 	w := newWorld(t, func(c *settings) { c.Mesh = wide{} })
@@ -474,8 +474,8 @@ func TestContents(t *testing.T) {
 // triangle is a mesh of three nodes, one link of which is slow.
 type triangle struct{ server.Alone }
 
-func (triangle) Spread(storage.Hash) (have, of int, took time.Duration) {
-	return 3, 3, 38 * time.Millisecond
+func (triangle) Spread(storage.Hash) api.Spread {
+	return api.Spread{Have: 3, Of: 3, Took: 38}
 }
 
 func (triangle) Neighbors() []api.Neighbor {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
@@ -118,7 +117,7 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 // sharedByTwo is a mesh in which the neighbor has every commit of this node.
 type sharedByTwo struct{ server.Alone }
 
-func (sharedByTwo) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 2, 0 }
+func (sharedByTwo) Spread(storage.Hash) api.Spread { return api.Spread{Have: 2, Of: 2} }
 
 func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
 	var progress atomic.Pointer[api.Copy]

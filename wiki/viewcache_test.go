@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
@@ -23,8 +22,8 @@ type shiftingMesh struct {
 	have, nodes atomic.Int64
 }
 
-func (m *shiftingMesh) Spread(storage.Hash) (have, of int, took time.Duration) {
-	return int(m.have.Load()), 3, 0
+func (m *shiftingMesh) Spread(storage.Hash) api.Spread {
+	return api.Spread{Have: int(m.have.Load()), Of: 3}
 }
 
 func (m *shiftingMesh) Nodes() []api.Node {

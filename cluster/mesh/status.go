@@ -275,6 +275,16 @@ func (c *Core) Spread(id format.LogID, sequence uint64) (have, of int) {
 	return have, of
 }
 
+// Untold returns how many nodes may hold a commit unknown to this one: they are reachable, but only neighbors tell.
+func (c *Core) Untold(id format.LogID, sequence uint64) (count int) {
+	for _, n := range c.table.nodes[1:] {
+		if n.record != nil && n.link == nil && c.lists(n) && !c.Holds(n.id, id, sequence) {
+			count++
+		}
+	}
+	return count
+}
+
 // Holds reports whether another node is known to hold a commit.
 func (c *Core) Holds(node format.NodeID, id format.LogID, sequence uint64) bool {
 	n, l := c.table.byID[node], c.vector.byID[id]

@@ -45,6 +45,8 @@ type Version struct {
 type Spread struct {
 	Have int `json:"have"`
 	Of   int `json:"of"`
+	// Unknown counts the further nodes that may hold it: they are reachable, but have no link to this one.
+	Unknown int `json:"unknown,omitempty"`
 	// Took is the time until all nodes had it, in milliseconds, if known.
 	Took float64 `json:"ms,omitempty"`
 }

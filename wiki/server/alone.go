@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
@@ -27,7 +26,7 @@ func (Alone) ReadChunk(context.Context, storage.MissingChunk, int) ([]byte, erro
 }
 
 // Spread returns 1 of 1.
-func (Alone) Spread(storage.Hash) (have, of int, took time.Duration) { return 1, 1, 0 }
+func (Alone) Spread(storage.Hash) api.Spread { return api.Spread{Have: 1, Of: 1} }
 
 // Nodes lists this node.
 func (a Alone) Nodes() []api.Node {

@@ -43,10 +43,7 @@ func (v *View) Blame(ctx context.Context, name page.Name, after, limit int) ([]p
 }
 
 // Spread returns how many nodes hold a commit.
-func (s *Shared) Spread(hash storage.Hash) api.Spread {
-	have, of, took := s.Mesh.Spread(hash)
-	return api.Spread{Have: have, Of: of, Took: Milliseconds(took)}
-}
+func (s *Shared) Spread(hash storage.Hash) api.Spread { return s.Mesh.Spread(hash) }
 
 // OldRevision reads the revision in an address. A revision that deletes the page has no
 // text.

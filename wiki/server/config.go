@@ -52,10 +52,8 @@ type Mesh interface {
 	// when the chunk has arrived, when no reachable node has it, or when ctx ends. If the node has no room to store the
 	// chunk, passed has its bytes.
 	ReadChunk(ctx context.Context, m storage.MissingChunk, ahead int) (passed []byte, err error)
-	// Spread returns how many nodes hold a commit, including this one, and the number
-	// of nodes. took is the time until all nodes had it, or 0 if unknown. Every page
-	// view calls Spread, so it must not block.
-	Spread(h storage.Hash) (have, of int, took time.Duration)
+	// Spread returns how many nodes hold a commit, including this one. Every page view calls it, so it must not block.
+	Spread(h storage.Hash) api.Spread
 }
 
 // ReadRemote asks other nodes for the heads of a path while this node still copies their

@@ -151,12 +151,12 @@ func (h *Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 
 // spread says how far a commit has been replicated: have is the number of nodes that hold it, and of the number of all
 // nodes. It is comparable, so the cache of responses can notice a change.
-type spread struct{ have, of int }
+type spread struct{ have, of, unknown int }
 
 // spreadOf returns how many of the mesh's nodes are known to hold commit. It does not block.
 func (h *Articles) spreadOf(commit storage.Hash) spread {
 	s := h.wiki.Spread(commit)
-	return spread{s.Have, s.Of}
+	return spread{s.Have, s.Of, s.Unknown}
 }
 
 // state returns a label in the language lang that says how many nodes hold a commit, such as "on 2 of 3 nodes". It
@@ -167,6 +167,10 @@ func (s spread) state(lang i18n.Language) *web.State {
 		return nil
 	case s.have >= s.of:
 		return &web.State{Class: "whole", Text: lang.T("on all %d nodes", s.of)}
+	case s.have+s.unknown >= s.of: // nothing is known to be wrong
+		return &web.State{Class: "whole", Text: lang.T("on at least %d of %d nodes", s.have, s.of)}
+	case s.unknown > 0:
+		return &web.State{Class: "partial", Text: lang.T("on at least %d of %d nodes", s.have, s.of)}
 	}
 	return &web.State{Class: "partial", Text: lang.T("on %d of %d nodes", s.have, s.of)}
 }

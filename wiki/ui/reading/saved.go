@@ -60,12 +60,14 @@ func (h *Handler) savedAndMerged(p *page.Page) string {
 }
 
 // spreadWords returns a sentence about how far a saved commit has been replicated, given the counts of nodes in s, or
-// "" if all have the commit. If only this node has it, and no node gets its edits by USB stick, the sentence says that
+// "" unless a node is known to lack it. If only this node has it, and no node gets its edits by USB stick, the sentence says that
 // the others get it when they are back.
 func (h *Handler) spreadWords(s api.Spread) string {
 	switch others := s.Of - s.Have; {
-	case others <= 0:
+	case others <= s.Unknown:
 		return ""
+	case s.Unknown > 0:
+		return h.Lang.T("It is on at least %d of %d nodes so far.", s.Have, s.Of)
 	case s.Have <= 1 && h.Mesh.CachedState().Carried == 0:
 		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:

@@ -229,13 +229,16 @@
       if (!spread || tries === 0) return;
       lookUp().then((p) => {
         if (!p.nodes || (p.commit || "") !== commit) return;
-        const all = p.nodes.have >= p.nodes.of;
-        const words = all ? tr("on all %d nodes", p.nodes.of) : tr("on %d of %d nodes", p.nodes.have, p.nodes.of);
+        const { have, of, unknown = 0 } = p.nodes;
+        const all = have + unknown >= of; // as far as this node can know
+        let words = tr("on %d of %d nodes", have, of);
+        if (have >= of) words = tr("on all %d nodes", of);
+        else if (unknown > 0) words = tr("on at least %d of %d nodes", have, of);
         spread.textContent = words;
         spread.dataset.spread = all ? "whole" : "partial";
         const note = document.querySelector("[data-spread-note]");
-        if (note && p.nodes.have > 1) note.textContent = all ? "" : " " + tr("It is %s.", words);
-        if (p.nodes.have < p.nodes.of) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);
+        if (note && have > 1) note.textContent = all ? "" : " " + tr("It is %s.", words);
+        if (!all) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);
       }).catch(() => {});
     }
     document.addEventListener("wiki:change", ({ detail }) => { if (detail.page === page && detail.commit !== commit) showChange(); });
