@@ -113,6 +113,11 @@ func (svc *Service) RevokeToken(ctx context.Context, by authz.Identity, name, id
 	})
 }
 
+// RevokeTokens ends all tokens of the user with an ID.
+func (svc *Service) RevokeTokens(ctx context.Context, by authz.Identity, user string) error {
+	return svc.dir.Change(func(s *directory.State) error { return svc.dir.RevokeTokens(ctx, s, by, user) })
+}
+
 var errToken = api.Refuse(http.StatusUnauthorized, "bad_token", "create another one: erwik user token NAME",
 	"the token is unknown to this node, expired or revoked")
 

@@ -117,7 +117,7 @@ func (svc *Service) Create(
 	return svc.saveProfile(ctx, by, id, u.Name, profile)
 }
 
-// SetUser changes the fields that are set. A new password ends all logins of the user.
+// SetUser changes the fields that are set. A new password ends all logins of the user, and if it replaces one, all tokens.
 func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string, request api.UserRequest) (api.User, error) {
 	p, warning, err := svc.requestedPassword(ctx, name, request)
 	if err != nil {
@@ -138,6 +138,9 @@ func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string,
 		}
 		if err == nil {
 			err = svc.saveProfile(ctx, by, id, u.Name, profile)
+		}
+		if err == nil && p.Hash != "" && s.Password(id).Hash != "" {
+			err = svc.dir.RevokeTokens(ctx, s, by, id)
 		}
 		if err == nil && p.Hash != "" {
 			err = svc.dir.PutPassword(ctx, id, p, audit.Note(by, "set the password of %s", u.Name))

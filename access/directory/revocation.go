@@ -38,6 +38,19 @@ func (d *Directory) Revoke(ctx context.Context, id string, why record.Note) erro
 	return tablesOf(d).removals.PutNoted(ctx, id, removal{}, why)
 }
 
+// RevokeTokens ends all tokens of a user. Whoever has had the user's password or a login may have made one.
+func (d *Directory) RevokeTokens(ctx context.Context, s *State, by authz.Identity, user string) error {
+	for _, id := range slices.Sorted(maps.Keys(s.tokens)) {
+		if t := s.tokens[id]; t.User != user || t.Expired(d.cfg.Clock()) || s.IsRemoved(id) {
+			continue
+		}
+		if err := d.Revoke(ctx, id, audit.Note(by, "revoked the token %s of %s", id, s.UserName(user))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // IsRemoved reports whether an ID was revoked.
 func (s *State) IsRemoved(id string) bool {
 	_, removed := s.removals.Load(id)

@@ -71,5 +71,10 @@ func (svc *Service) finishSignUp(ctx context.Context, s *directory.State, id str
 		return err
 	}
 	by := authz.Identity{Name: s.UserName(id)}
+	if isReset := s.Password(id).Hash != ""; isReset {
+		if err := svc.dir.RevokeTokens(ctx, s, by, id); err != nil {
+			return err
+		}
+	}
 	return svc.dir.PutPassword(ctx, id, p, audit.Note(by, "chose a password through a link"))
 }

@@ -213,7 +213,7 @@ func (svc *Service) changeWithBothFactors(
 	return svc.changeAuthenticated(s, user, fn)
 }
 
-// ResetFactor ends the second factor of a user who has lost it, and the user's logins by password.
+// ResetFactor ends the second factor of a user who has lost it, and the user's logins by password and tokens.
 func (svc *Service) ResetFactor(ctx context.Context, by authz.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
@@ -222,6 +222,9 @@ func (svc *Service) ResetFactor(ctx context.Context, by authz.Identity, name str
 		}
 		if !s.Factor(id).Enrolled() {
 			return errNoFactor
+		}
+		if err := svc.dir.RevokeTokens(ctx, s, by, id); err != nil {
+			return err
 		}
 		return s.UpdateFactor(ctx, id, directory.SecondFactor{Stamp: directory.NewID()}, audit.Note(by, "reset the second factor of %s", s.UserName(id)))
 	})

@@ -32,9 +32,12 @@ func (svc *Service) Resume(ctx context.Context, by authz.Identity, name string) 
 	})
 }
 
-// EndAllLogins ends the logins and links of a user, whichever nodes have signed them. Tokens stay valid.
+// EndAllLogins ends the logins, links and tokens of a user, whichever nodes have signed them.
 func (svc *Service) EndAllLogins(ctx context.Context, by authz.Identity, name string) error {
 	return svc.restrictUser(ctx, name, func(s *directory.State, id string) error {
+		if err := svc.dir.RevokeTokens(ctx, s, by, id); err != nil {
+			return err
+		}
 		why := audit.Note(by, "ended all logins of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: s.Standing(id).Suspended, Stamp: directory.NewID()}, why)
 	})

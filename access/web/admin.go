@@ -105,7 +105,8 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 	case "resume":
 		return outcome{Done: i18n.Mark("%s can log in again."), about: []any{u.Name}}, h.Logins.Resume(ctx, me, u.Name)
 	case "factor":
-		return outcome{Done: i18n.Mark("The second factor is reset.")}, h.Logins.ResetFactor(ctx, me, u.Name)
+		notes, err := h.endingTokens(u.Name, func() error { return h.Logins.ResetFactor(ctx, me, u.Name) })
+		return outcome{Done: i18n.Mark("The second factor is reset."), Notes: notes}, err
 	case "remove":
 		return outcome{redirect: "/-/admin/users"}, h.Accounts.RemoveUser(ctx, me, u.Name)
 	}

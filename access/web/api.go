@@ -93,8 +93,9 @@ func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invit
 		return api.Invitation{}, err
 	}
 	link := h.linkTo(c.Origin(), code)
-	c.Warn(api.Map(h.Outside.Notes(link), i18n.Message.String)...)
-	return api.Invitation{URL: link, Expires: expires}, nil
+	ending, err := h.resetNotes(request)
+	c.Warn(api.Map(append(h.Outside.Notes(link), ending...), i18n.Message.String)...)
+	return api.Invitation{URL: link, Expires: expires}, err
 }
 
 // linkTo returns the link with a code, at the public address if there is one.

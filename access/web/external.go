@@ -100,21 +100,24 @@ func (h *Handler) sharingForExternal(c route.Call) (shown sharing, err error) {
 	return shown, nil
 }
 
-// setUser changes a user. If that sets or removes the mark, the notes say what it means.
+// setUser changes a user. The notes name the tokens that have ended, and say what it means to set or remove the mark.
 func (h *Handler) setUser(c route.Call, name string, request api.UserRequest) (api.User, []i18n.Message, error) {
 	before, err := h.Accounts.User(name)
 	if err != nil {
 		return api.User{}, nil, err
 	}
-	user, err := h.Accounts.SetUser(c.Context(), actor(c), name, request)
+	var user api.User
+	notes, err := h.endingTokens(name, func() (err error) {
+		user, err = h.Accounts.SetUser(c.Context(), actor(c), name, request)
+		return err
+	})
 	switch {
 	case err != nil || user.IsExternal == before.IsExternal:
-		return user, nil, err
+		return user, notes, err
 	case !user.IsExternal:
-		return user, []i18n.Message{i18n.Format("%s now counts among all users, and can read all that is open to them", user.Name)}, nil
+		return user, append(notes, i18n.Format("%s now counts among all users, and can read all that is open to them", user.Name)), nil
 	}
 	openings, err := h.Rules.OpeningsOf(user.ID)
-	var notes []i18n.Message
 	openings = slices.DeleteFunc(openings, func(o rules.Opening) bool { return o.IsPublic })
 	if folders := api.Map(openings, func(o rules.Opening) string { return o.Folder }); len(folders) > 0 {
 		notes = append(notes, i18n.Format("rules name %s or a group of theirs, so they can still read: %s", user.Name, nameList(folders)))

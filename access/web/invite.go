@@ -61,7 +61,8 @@ func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done ou
 		return done, err
 	}
 	h.addLink(c, request.Name, code, expires, &done.Invited)
-	return done, nil
+	done.Notes, err = h.resetNotes(request)
+	return done, err
 }
 
 // inviteOne makes a user of an entry, and adds their link to result.

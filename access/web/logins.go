@@ -26,9 +26,9 @@ func (h *Handler) restrictionRoutes() []route.Route {
 			route.Returns(h.loginAudit)),
 		forAdmins("GET", "users/{user}/logins", "Lists the logins of a user, from all nodes that respond.",
 			route.Returns(func(c route.Call) (api.Logins, error) { return h.Logins.List(c.R, c.Var("user")) })),
-		forAdmins("DELETE", "users/{user}/logins", "Ends all logins and links of a user.",
+		forAdmins("DELETE", "users/{user}/logins", "Ends all logins, links and tokens of a user.",
 			route.NoContent(func(c route.Call) error {
-				return h.Logins.EndAllLogins(c.Context(), actor(c), c.Var("user"))
+				return h.warnOfEndedTokens(c, func() error { return h.Logins.EndAllLogins(c.Context(), actor(c), c.Var("user")) })
 			})),
 		forAdmins("DELETE", "users/{user}/logins/{id}", "Ends one login of a user.",
 			route.NoContent(func(c route.Call) error { return h.Logins.EndListedLogins(c.R, actor(c), c.Var("user"), c.Var("id")) })),
@@ -39,7 +39,9 @@ func (h *Handler) restrictionRoutes() []route.Route {
 		forAdmins("DELETE", "users/{user}/suspension", "Ends the suspension of a user.",
 			route.NoContent(func(c route.Call) error { return h.Logins.Resume(c.Context(), actor(c), c.Var("user")) })),
 		forAdmins("DELETE", "users/{user}/second-factor", "Resets the second factor of a user.",
-			route.NoContent(func(c route.Call) error { return h.Logins.ResetFactor(c.Context(), actor(c), c.Var("user")) })),
+			route.NoContent(func(c route.Call) error {
+				return h.warnOfEndedTokens(c, func() error { return h.Logins.ResetFactor(c.Context(), actor(c), c.Var("user")) })
+			})),
 		forAdmins("GET", "invitations", "Lists the links that still work.",
 			listing(func(route.Call) ([]api.OpenInvitation, error) { return h.Invitations.List() })),
 		forAdmins("DELETE", "users/{user}/invitation", "Revokes the link of a user.",
@@ -77,7 +79,8 @@ func (h *Handler) loginAudit(c route.Call) (api.LoginAudit, error) {
 type loginList struct {
 	api.Logins
 	logins.Credentials
-	Name string
+	Name   string
+	Tokens []api.Token // which end with all logins
 }
 
 func (h *Handler) listLogins(c route.Call, user string) (list loginList, err error) {
@@ -87,6 +90,10 @@ func (h *Handler) listLogins(c route.Call, user string) (list loginList, err err
 	}
 	list.Name = u.Name
 	list.Credentials, err = h.Logins.CredentialsOf(user)
+	if err != nil {
+		return list, err
+	}
+	list.Tokens, err = h.Accounts.Tokens(u.Name)
 	if err != nil {
 		return list, err
 	}
@@ -119,7 +126,8 @@ func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) 
 	if err != nil {
 		return outcome{}, err
 	}
-	return outcome{Done: i18n.Mark("The logins have ended.")}, h.endLogins(c, u.Name, form)
+	notes, err := h.endingTokens(u.Name, func() error { return h.endLogins(c, u.Name, form) })
+	return outcome{Done: i18n.Mark("The logins have ended."), Notes: notes}, err
 }
 
 func (h *Handler) endLogins(c route.Call, name string, form url.Values) error {

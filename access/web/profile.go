@@ -102,6 +102,11 @@ func (h *Handler) changeProfile(c route.Call, form url.Values) (outcome, error) 
 		if err != nil {
 			return outcome{}, err
 		}
+		if form.Has("revoke_tokens") {
+			if err := h.Accounts.RevokeTokens(ctx, me, me.User); err != nil {
+				return outcome{}, err
+			}
+		}
 		return h.proceed(c, session, profilePath+"?changed")
 	case "token":
 		token, err := h.Accounts.NewToken(ctx, me, me.Name, api.TokenRequest{Label: form.Get("label"), Scope: form.Get("scope"), TTL: form.Get("ttl")})

@@ -106,7 +106,7 @@ func (h *Handler) checkSpelling(c route.Call, change *rules.Change) error {
 	if err != nil || spelled == change.Folder {
 		return err
 	}
-	return api.Refuse(http.StatusConflict, "capitals", "use that spelling", "capitals count: nothing is called “%s”, but there is “%s”", change.Folder, spelled)
+	return api.Refuse(http.StatusConflict, "other_capitals", "use that spelling", "capitals count: nothing is called “%s”, but there is “%s”", change.Folder, spelled)
 }
 
 // takeChange saves what a form has planned, once its sender has seen all that the form itself does not show.

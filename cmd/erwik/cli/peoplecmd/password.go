@@ -22,7 +22,7 @@ func warnOfPassword(c cli.Call, user api.User) {
 
 func (a app) userPassword() *cobra.Command {
 	var file string
-	c := a.ForAdmin(&cobra.Command{Use: "passwd NAME", Short: "Set a password, and end the user's logins", Args: cobra.ExactArgs(1)}, func(c cli.Call) error {
+	c := a.ForAdmin(&cobra.Command{Use: "passwd NAME", Short: "Set a password, and end the user's logins and tokens", Args: cobra.ExactArgs(1)}, func(c cli.Call) error {
 		password, err := a.readPassword(file)
 		if err != nil {
 			return err

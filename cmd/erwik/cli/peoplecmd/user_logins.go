@@ -42,7 +42,7 @@ func (a app) userResume() *cobra.Command {
 
 func (a app) userResetFactor() *cobra.Command {
 	c := &cobra.Command{
-		Use: "reset-factor NAME", Short: "Remove a lost second factor, and end the logins by password",
+		Use: "reset-factor NAME", Short: "Remove a lost second factor, and end the logins by password and the tokens",
 		Args: cobra.ExactArgs(1),
 	}
 	return a.ForAdmin(c, func(c cli.Call) error {
@@ -55,7 +55,7 @@ func (a app) userLogins() *cobra.Command {
 	c := &cobra.Command{Use: "logins NAME", Short: "List or end the logins of a user", Args: cobra.ExactArgs(1)}
 	f := c.Flags()
 	end := f.String("end", "", "end the login with this `ID`")
-	endAll := f.Bool("end-all", false, "end all logins and links, also those of nodes that do not respond")
+	endAll := f.Bool("end-all", false, "end all logins, links and tokens, also those of nodes that do not respond")
 	return a.ForAdmin(c, func(c cli.Call) error {
 		path := userPath(c.Args[0]) + "/logins"
 		switch {
