@@ -1,6 +1,7 @@
 package githttp
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 
@@ -50,9 +51,28 @@ func advertiseCommands(p pktWriter, building bool) {
 	p.flush()
 }
 
+// warningFor returns the warning for the list of references. Only git itself is known to pass over an invalid name.
+func (h *Handler) warningFor(r *http.Request) string {
+	if h.Warning == nil || !strings.HasPrefix(r.UserAgent(), "git/") {
+		return ""
+	}
+	return h.Warning()
+}
+
+// referenceFor returns a name that makes git print a warning. A client that has the tip asks for no pack, and the
+// protocol has no other place for a message that does not end the fetch. But git quotes a branch whose name is invalid,
+// here by its colon, and goes on without it. A plain space would end the name.
+func referenceFor(warning string) string {
+	return "refs/heads/" + strings.Join(strings.Fields(warning), "\u00a0")
+}
+
 // listReferences answers ls-refs.
-func listReferences(p pktWriter, tip format.Hash, args []string) {
-	for _, name := range []string{"HEAD", branch} {
+func listReferences(p pktWriter, tip format.Hash, warning string, args []string) {
+	names := []string{"HEAD", branch}
+	if warning != "" && !tip.IsZero() {
+		names = append(names, referenceFor(warning))
+	}
+	for _, name := range names {
 		wanted, prefixes := false, 0
 		for _, arg := range args {
 			if prefix, ok := strings.CutPrefix(arg, "ref-prefix "); ok {

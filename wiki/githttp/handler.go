@@ -42,7 +42,7 @@ type Config struct {
 	Build func(ctx context.Context) error
 	// Progress describes what Build waits for. It may be nil.
 	Progress func() Progress
-	// Warning returns a line that git prints with a pack, or "". It may be nil.
+	// Warning returns a line that git prints in each fetch, or "". It may be nil.
 	Warning func() string
 	// Enter bounds the packs that are sent at the same time.
 	Enter func(r *http.Request) (leave func(), err error)
@@ -143,7 +143,7 @@ func (h *Handler) answerCommand(w http.ResponseWriter, r *http.Request, p pktWri
 		if err != nil {
 			return err
 		}
-		listReferences(p, tip, c.args)
+		listReferences(p, tip, h.warningFor(r), c.args)
 		return nil
 	case "fetch":
 		if err := h.awaitObjects(r.Context(), w, c); err != nil {

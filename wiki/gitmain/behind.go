@@ -7,19 +7,20 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 
 const (
-	// warnLag is the number of changes that main must lack for a warning.
-	warnLag = 100
+	// countedLag is up to how many changes of a log are counted. More are estimated.
+	countedLag = 100
 	// stallTime is how long a fetch waits for a main that is far behind and does not catch up.
 	stallTime = 5 * time.Second
 	// copyStallTime is the same during a copy, whose commits arrive in long runs.
 	copyStallTime = time.Minute
 )
 
-// Warning returns a line for git to print if main is well behind the wiki, and otherwise "".
+// Warning returns a line for git to print if main lacks saves that a fetch has waited for, and otherwise "".
 func (m *Main) Warning() string {
 	lag, err := m.lag()
 	copying := m.cfg.Copying() != nil
@@ -30,8 +31,10 @@ func (m *Main) Warning() string {
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki, because the disk of this node is nearly full; use another node", lag)
 	case lag > 0 && errors.Is(m.cfg.Quorum.Unavailable(), cause.ErrDecidedElsewhere):
 		return "warning: main is that of the last delivery; newer edits follow when a stick has gone to the deciding site and back"
-	case lag >= warnLag:
+	case lag >= countedLag:
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki on this node; pull again later", lag)
+	case lag > 0 && (m.cfg.Quorum.Unavailable() != nil || m.Stalled() >= freshTime): // others were saved during the fetch
+		return "warning: main lacks " + words.Count(int(lag), "change") + " that this node has saved; pull again later"
 	case copying:
 		return "warning: main may be behind, because this node is still copying the wiki; pull again later"
 	}
@@ -121,14 +124,14 @@ func (m *Main) lag() (uint64, error) {
 	return uncopied + edits - min(pushed, edits), nil
 }
 
-// estimateEdits counts the edits in a span up to warnLag, and takes all later commits for edits.
+// estimateEdits counts the edits in a span up to countedLag, and takes all later commits for edits.
 func estimateEdits(store *storage.Store, span storage.Span) (n uint64, err error) {
 	if span.UpTo <= span.After {
 		return 0, nil
 	}
 	err = store.Between(span, func(at uint64, _ storage.Revision) error {
 		n++
-		if n < warnLag {
+		if n < countedLag {
 			return nil
 		}
 		n += span.UpTo - at

@@ -71,3 +71,23 @@ func TestCopyingNodeServesNoEmptyMain(t *testing.T) {
 		t.Errorf("the warning is %q", got)
 	}
 }
+
+// Without a leader, main stands still. A client that has its tip asks for no pack, which could carry a warning.
+func TestFetchSaysThatMainLacksASave(t *testing.T) {
+	t.Parallel()
+	w := newWiki(t)
+	w.save("Plan", "Monday\n")
+	clone := w.clone("a")
+	if out := w.git(clone, "pull"); strings.Contains(out, "warning") {
+		t.Errorf("a pull of a current main prints %q, want no warning", out)
+	}
+	w.quorum.setDown(errors.New("no leader"))
+	w.save("Plan", "Friday\n")
+	const want = "main lacks 1 change that this node has saved"
+	if out := w.git(clone, "pull"); !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+		t.Errorf("a pull prints %q, want %q", out, want)
+	}
+	if branches := w.git(clone, "branch", "--all"); strings.Contains(branches, "warning") {
+		t.Errorf("the clone has the branches %q, want only main", branches)
+	}
+}

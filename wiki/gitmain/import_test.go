@@ -13,7 +13,7 @@ import (
 
 func TestCloneAfterAnImportIsWholeOrWarns(t *testing.T) {
 	t.Parallel()
-	imported := testsize.Pick(t, maxEdits+warnLag, 3*maxEdits)
+	imported := testsize.Pick(t, maxEdits+countedLag, 3*maxEdits)
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	w.clone("before")
