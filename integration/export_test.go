@@ -156,3 +156,15 @@ func TestZipComesBackWhole(t *testing.T) {
 		t.Errorf("imported:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
+
+func TestExportFailsForAConflict(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Plan", "We meet on Monday.\n")
+	n.Expect("PUT", "/-/api/v1/pages/Plan", `{"text": "We meet on Friday.\n", "keep_both": true}`, "200")
+	dir := t.TempDir()
+	n.WantOutput(1, `(?s)"Plan" is in conflict.*lacks the other versions of 1 conflict`, "export", dir)
+	if text, err := os.ReadFile(filepath.Join(dir, "Plan.md")); !strings.HasPrefix(string(text), "We meet") {
+		t.Errorf("the export has %q and %v, want one of the versions", text, err)
+	}
+}

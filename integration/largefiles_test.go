@@ -54,6 +54,9 @@ func TestLargeFileInAMesh(t *testing.T) {
 	}
 
 	small.AwaitFinding(`note +files: missing at this node: 1 file revision`)
+	nightly := filepath.Join(t.TempDir(), "nightly.backup")
+	small.AwaitCommand(`(?s)lacks 1 file revision that --file-space keeps off.*has all that this node holds`, "backup", nightly)
+	harness.NewNode(t, "from-small").WantRefusal("not the whole wiki.*the node can start", "restore", nightly, "--as-new")
 	small.PushPage("Pushed", "at a node without the film\n")
 	harness.AwaitSameMain(t, time.Minute, map[string]string{"Pushed": "at a node without the film\n"}, a, bounded, small)
 	small.AwaitGitFile("note.txt", "small")

@@ -87,7 +87,7 @@ func flipBit(n *harness.Node, pattern string) {
 func restoreFrom(n *harness.Node, backup string, flags ...string) string {
 	n.T.Helper()
 	n.Dir = filepath.Join(n.T.TempDir(), "restored")
-	return n.MustOperate(append([]string{"restore", backup}, flags...)...)
+	return n.MustOperate(append([]string{"restore", backup, "--strict=false"}, flags...)...)
 }
 
 func TestDamagedDataComesBack(t *testing.T) {
@@ -120,7 +120,7 @@ func TestRemediesForLostData(t *testing.T) {
 	keepData(n)
 	source := filepath.Join(harness.SourceDir(t, "hello.js", harness.Returning("hi")), "hello.js")
 	n.MustOperate("run", source)
-	whole, about, warnings := n.BackUp("--messages")
+	whole, about, warnings := n.BackUp()
 	if about.Incomplete != 0 || len(about.Inventory.Holds) != 3 || warnings != "" {
 		t.Errorf("%+v: %s", about.Inventory, warnings)
 	}
@@ -128,18 +128,19 @@ func TestRemediesForLostData(t *testing.T) {
 	flipBit(n, "blobs/pinned/*")
 	flipBit(n, "topics/*/*.log")
 
-	lacking, about, warnings := n.BackUp()
+	lacking, about, warnings := n.BackUp("--messages=false")
 	harness.WantText(t, warnings, "1 object (erwik://films/intro)", "1 service version (hello v1-", "orders.>")
 	if about.Incomplete != 2 || about.Name != "e1" {
 		t.Errorf("%+v", about)
 	}
 	restored := restoreFrom(harness.NewNode(t, "copy"), lacking)
 	harness.WantText(t, restored, "erwik://films/intro", "hello v1-", "orders.>", "--name e1", "\nthe backup is incomplete\n")
-	harness.WantText(t, n.MustOperate("backup", lacking+"2"), "\nthe backup is incomplete\n")
+	n.WantRefusal("\nthe backup is incomplete\n.*it was written", "backup", lacking+"2")
+	harness.NewNode(t, "strict").WantRefusal("restored 0 pages.*All that it has is restored", "restore", lacking+"2")
 	if restored = restoreFrom(harness.NewNode(t, "whole"), whole); strings.Contains(restored, "incomplete") {
 		t.Errorf("a whole backup is restored with: %s", restored)
 	}
-	if _, about, warnings = n.BackUp("--messages"); about.Incomplete != 3 {
+	if _, about, warnings = n.BackUp(); about.Incomplete != 3 {
 		t.Errorf("%+v: %s", about, warnings)
 	}
 

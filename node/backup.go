@@ -78,14 +78,14 @@ func (n *Node) streamBackup(ctx context.Context, w io.Writer, plan *backupPlan) 
 	}
 	if n.member != nil && n.member.Copying() != nil {
 		why := "this node is still copying the wiki"
-		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"later edits"}, Why: why, Expected: true})
+		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"later edits"}, Why: why})
 	}
 	if loss := n.store.Losses().Now(); loss.Commits > 0 {
 		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"lost saves"}, Why: "the node is damaged; see erwik doctor"})
 	}
-	if n.cfg.boundsFiles() && n.store.Stats().Incomplete > 0 { // the store counts them, so the backup is incomplete
-		why := "this node fetches only what --file-space allows"
-		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"some files"}, Why: why, Expected: true})
+	if n.member != nil {
+		shortage := n.member.Topology().Shortage()
+		plan.DeclinesFiles = shortage != nil && shortage.ByChoice
 	}
 	return n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
 		for _, p := range n.parts() {

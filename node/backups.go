@@ -88,6 +88,18 @@ func (n *Node) backupFindings() []api.Finding {
 	return all
 }
 
+// backupsOnDisk implements that of [server.Features].
+func (n *Node) backupsOnDisk() (count int, bytes int64) {
+	if n.backups == nil { // in a dry run
+		return 0, 0
+	}
+	status := n.backups.Status()
+	if !status.SharesDisk {
+		return 0, 0
+	}
+	return len(status.All), status.Bytes
+}
+
 // hasOnlyWholeCopy reports whether this node is the one member that has not announced a lack of room for files.
 func (n *Node) hasOnlyWholeCopy() bool {
 	small := n.member.Topology().LackingRoom()

@@ -123,7 +123,8 @@ func (n *Node) mountWiki() error {
 		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(intercept), LoginPage: n.accessWeb.LoginPage,
 		Guests: n.guests, HasSession: n.together.HasSession,
 		Git: n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
-		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
+		BackupsOnDisk: n.backupsOnDisk,
+		Team:          true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
 		Order: n.arrangement.order.Current, Created: n.team.watches.WatchCreated,
 	})
 }

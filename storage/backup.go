@@ -64,7 +64,9 @@ type Backup struct {
 	Files      uint64    `json:"files"`
 	Commits    uint64    `json:"commits"`
 	Incomplete int       `json:"incomplete"` // files of which this node lacked chunks, and what else it should have had
-	Members    int       `json:"members"`    // of the mesh, this node included
+	// Unfetched counts those of Incomplete that are files of other nodes, which this node has chosen not to hold.
+	Unfetched int `json:"unfetched,omitempty"`
+	Members   int `json:"members"` // of the mesh, this node included
 	// Inventory is nil if the backup is too old to have one.
 	Inventory *Inventory `json:"inventory,omitempty"`
 }
@@ -128,6 +130,12 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	if err != nil {
 		return err
 	}
+	if extra.DeclinesFiles {
+		if about.Unfetched, err = s.countFilesOfOthers(counted); err != nil {
+			return err
+		}
+		about.Unfetched = min(about.Unfetched, about.Incomplete-extra.unexpected()) // the list is newer than the count
+	}
 	out, err := s.beginBackup(w, about)
 	if err != nil {
 		return err
@@ -143,6 +151,27 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 		return err
 	}
 	return out.Close()
+}
+
+// countFilesOfOthers counts the commits that lack some chunks, except files that were saved at this node: it has held
+// those, and lost them.
+func (s *Store) countFilesOfOthers(missing []MissingChunk) (count int, err error) {
+	seen := map[uint64]bool{}
+	for _, m := range missing {
+		if seen[m.Arrival] {
+			continue
+		}
+		seen[m.Arrival] = true
+		found, err := s.Recent(m.Arrival+1, 1)
+		if err != nil {
+			return 0, err
+		}
+		isOwn := len(found) == 1 && found[0].Arrival == m.Arrival && found[0].Log.Node == s.self
+		if !isOwn {
+			count++
+		}
+	}
+	return count, nil
 }
 
 // describe completes a description with the data of other packages, and returns that.

@@ -22,7 +22,9 @@ type BackupItem struct {
 type Supplement struct {
 	Name string // of the node, if the store was opened without one
 	Inventory
-	Blobs []string // their IDs
+	// DeclinesFiles says that the node lacks files because its operator has bounded their space; see [Backup.Unfetched].
+	DeclinesFiles bool
+	Blobs         []string // their IDs
 	// Messages are the files of kept messages, relative to the folder "topics", with slashes.
 	// One that has vanished has expired, and is left out.
 	Messages []string

@@ -128,7 +128,7 @@ func (h *Handler) apiRoutes() []route.Route {
 		{Method: "GET", Path: route.V1 + "backup", Permission: authz.Operate, Limit: route.Unlimited, Summary: "Sends a backup of the whole node, for the operator.",
 			Handler: responds(h.api(inAPI.GetBackup), route.Media("application/zstd")),
 			Query: []route.Param{
-				route.String("messages", "With true, the backup includes kept messages."),
+				route.String("messages", "With false, the backup leaves out kept messages."),
 				route.String("volumes", "With true, it also fetches the volumes of other hosts."),
 			}},
 		{Method: "POST", Path: route.V1 + "import", Permission: authz.Operate, Summary: "Imports pages with their history, for the operator.",

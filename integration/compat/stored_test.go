@@ -141,7 +141,7 @@ func wantStored(n *harness.Node, want storedMesh) {
 		return nil
 	})
 	var exported struct{ Pages, Files int }
-	out := n.Command("export", t.TempDir(), "--json")
+	out := n.Command("export", t.TempDir(), "--json", "--strict=false")
 	if err := json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &exported); err != nil || exported.Pages != len(got.Pages) || exported.Files != len(got.Files) {
 		t.Errorf("%s: export of %d pages: %v: %s", n.Name, len(got.Pages), err, out)
 	}

@@ -200,7 +200,7 @@ func (s surface) addWrites(n *harness.Node) {
 	single.MustOperate("backup", ofSingle)
 	for _, args := range [][]string{
 		{"restore", ofSingle, "--data", n.T.TempDir()},
-		{"version"}, {"token", "--data", n.Dir}, {"export", folder}, {"import", folder, "--dry-run"},
+		{"version"}, {"token", "--data", n.Dir}, {"export", folder, "--strict=false"}, {"import", folder, "--dry-run"},
 		{"import", filepath.Join(folder, "Team"), "--data", n.Dir}, {"backup", backup, "--data", n.Dir}, {"restore", backup, "--data", n.T.TempDir()},
 	} {
 		var document any

@@ -127,7 +127,7 @@ func TestNightlyScriptReportsFailures(t *testing.T) {
 	}
 	shell.follow(manualStep{"restic snapshots --json", []string{"[]"}})
 
-	// This is what --strict does with an incomplete backup: it keeps the file, and fails.
+	// This is what erwik does with an incomplete backup: it keeps the file, and fails.
 	const incomplete = `erwik() { echo pages >"$2"; return 1; }; . ./nightly.sh`
 	if out, err := shell.run(incomplete); err == nil || bytes.Contains(out, []byte("Applying Policy")) {
 		t.Errorf("with an incomplete backup: %v, want a failure before old snapshots are deleted:\n%s", err, out)

@@ -3,6 +3,7 @@
 package network
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -22,6 +23,9 @@ func TestBackupsGiveWayToAFile(t *testing.T) {
 	server.Start("--backup-dir", backups, "--backup-every", "1s", "--backup-keep", "100").AwaitReady()
 	laptop := harness.NewNode(t, "laptop", "--join", server.Address).Start("--file-space", "0").AwaitReady()
 	server.AwaitFinding("note +backup: old backups were removed early")
+	video := filepath.Join(t.TempDir(), "video.bin")
+	harness.NoError(t, os.WriteFile(video, harness.RandomBytes(60_000_000), 0o600))
+	server.WantRefusal(`scheduled backups \(\d+\) take .* of that disk`, "file", "put", "video.bin", video)
 
 	laptop.PutFile("new.bin", harness.RandomBytes(7_000_000))
 	timing.Eventually(t, "the file is at the server", func() error {

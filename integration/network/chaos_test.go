@@ -228,6 +228,6 @@ func (c *chaos) restore(n *harness.Node) {
 	restart := c.crash(n)
 	c.excuse(func(o operation) bool { return o.node == n && o.oneCopy || o.volume == n && !o.backedUp })
 	harness.NoError(c.T, os.RemoveAll(n.Dir))
-	n.MustOperate("restore", c.backup)
+	n.MustOperate("restore", c.backup, "--strict=false")
 	restart()
 }

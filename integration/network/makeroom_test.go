@@ -58,9 +58,9 @@ func TestBackupAndErasureWithoutAllFiles(t *testing.T) {
 	harness.AwaitEqual(t, whole, small)
 
 	file, _, _ := small.BackUp()
-	small.WantRefusal("written, but is incomplete", "backup", file, "--strict")
+	small.WantRefusal("written, but is incomplete", "backup", file)
 	restored := harness.NewNode(t, "restored")
-	restored.MustOperate("restore", file, "--as-new")
+	restored.WantRefusal("the node can start", "restore", file, "--as-new")
 	restored.Start().AwaitBody("/Plan.md", "kept")
 
 	small.WantRefusal("erase at a node that has all files", "erase", "deleted")

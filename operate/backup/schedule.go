@@ -268,7 +268,7 @@ func (s *Schedule) finding() api.Finding {
 	case len(status.lackingVolumes) > 0:
 		f.Level, f.Text = api.LevelAct, f.Text+", and lacks this host's volume of "+describeVolumes(status.lackingVolumes)
 		f.Do = "remove that cause; for a denied permission, see: erwik help platforms.md. " +
-			"Only the next scheduled backup ends this finding; to be safe before that:  erwik backup FILE --strict"
+			"Only the next scheduled backup ends this finding; to be safe before that:  erwik backup FILE"
 	case status.Last.Incomplete && s.cfg.BoundsFiles:
 		f.Level, f.Do = api.LevelNote, "also back up a node that has all files"
 		f.Text += ", and is incomplete; this node fetches only the files that --file-space allows"

@@ -34,7 +34,9 @@ type Result struct {
 	Pages, Files int
 	Failed       []error // pages and files that were not written
 	Warnings     []string
-	Partial      bool // access rules restrict the caller
+	Conflicts    []string // of which only one version was written
+	IsBehind     bool     // the node is still copying the wiki
+	Partial      bool     // access rules restrict the caller
 	// Incomplete says why the export may lack something, if it may. Nothing counts as gone then.
 	Incomplete string
 	Stale      Stale

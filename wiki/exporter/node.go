@@ -32,8 +32,7 @@ func (e *export) readStatus(ctx context.Context) (err error) {
 	e.Partial = e.status.Partial
 	switch {
 	case e.status.Copying != nil:
-		e.Incomplete = stillCopying
-		e.Warnings = append(e.Warnings, "this node is still copying the wiki, so the export may lack pages and edits")
+		e.Incomplete, e.IsBehind = stillCopying, true
 	case !e.status.Ready:
 		e.Incomplete = "the node is not ready: " + e.status.Reason
 	case e.Partial:
@@ -44,7 +43,7 @@ func (e *export) readStatus(ctx context.Context) (err error) {
 	}
 	tell := e.node.Outdated
 	e.node.Outdated = func(path string) {
-		e.Incomplete = cmp.Or(e.Incomplete, stillCopying)
+		e.Incomplete, e.IsBehind = cmp.Or(e.Incomplete, stillCopying), true
 		if tell != nil {
 			tell(path)
 		}
@@ -152,7 +151,7 @@ func (b brokenDownload) Error() string { return "the download broke off: " + b.c
 
 func (e *export) noteConflict(name string, conflict bool) {
 	if conflict {
-		e.Warnings = append(e.Warnings, fmt.Sprintf("%q is in conflict, so only one of its versions was exported", name))
+		e.Conflicts = append(e.Conflicts, name)
 	}
 }
 

@@ -31,7 +31,7 @@ func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
 	if !h.Guard.IsOperator(r) {
 		return server.ErrNotOperator
 	}
-	messages, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("messages"), "false"))
+	messages, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("messages"), "true"))
 	if err != nil {
 		return api.BadRequest("messages", "want true or false")
 	}

@@ -42,6 +42,8 @@ type Features struct {
 	Git func() GitStatus
 	// Folders returns the state of the folders that are kept equal to the wiki.
 	Folders func() []folder.Status
+	// BackupsOnDisk counts the scheduled backups that take room on the disk of the data.
+	BackupsOnDisk func() (count int, bytes int64)
 	// Backup writes a backup of the whole node. Without it, a backup has only the store.
 	Backup func(ctx context.Context, w io.Writer, options BackupOptions) error
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -123,6 +124,21 @@ func (s *Shared) LogProblem(r *http.Request, p *Problem, err error) {
 		return
 	}
 	s.Log.Debug("request refused", "request_id", p.RequestID, "method", r.Method, "path", r.URL.Path, "status", p.Status, "err", err)
+}
+
+// nameBackups adds the scheduled backups on the same disk to a refusal for want of room. Few would think of them.
+func (s *Shared) nameBackups(err error) error {
+	if !errors.Is(err, storage.ErrDiskFull) || s.features.BackupsOnDisk == nil {
+		return err
+	}
+	count, bytes := s.features.BackupsOnDisk()
+	if count == 0 {
+		return err
+	}
+	refusal := RouteErrorOf(err)
+	refusal.Next = i18n.Format("scheduled backups (%d) take %s of that disk; ask the operator to move the older ones away, or to lower --backup-keep",
+		count, words.Size(uint64(bytes)))
+	return &refusal
 }
 
 // failJSON answers with err as problem+json.

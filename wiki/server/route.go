@@ -151,6 +151,7 @@ func IsForPrograms(path string) bool {
 
 // fail answers with an error, as a problem for programs and a page for people.
 func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
+	err = s.nameBackups(err)
 	if IsForPrograms(r.URL.Path) || WantsFileProblem(r) {
 		s.failJSON(w, r, err)
 		return

@@ -25,7 +25,7 @@ backup:
   claim: "" # a PersistentVolumeClaim of yours; ReadWriteMany if pods run on several machines. Empty means no backups
   every: 24h
   keep: 7 # of each node
-  messages: false # include kept messages
+  messages: true # include kept messages
 
 # Fills the empty volume of the first pod from a backup. It needs replicas=1, and must be unset afterwards.
 restore:

@@ -147,7 +147,7 @@ func (n *Node) AwaitWell() { n.T.Helper(); n.AwaitFinding("all is well") }
 func (n *Node) BackUp(flags ...string) (file string, about storage.Backup, warnings string) {
 	n.T.Helper()
 	file = filepath.Join(n.T.TempDir(), "backup")
-	warnings, text, _ := strings.Cut(n.MustOperate(append([]string{"backup", file, "--json"}, flags...)...), "{")
+	warnings, text, _ := strings.Cut(n.MustOperate(append([]string{"backup", file, "--json", "--strict=false"}, flags...)...), "{")
 	var output struct{ Backup storage.Backup }
 	if err := json.Unmarshal([]byte("{"+text), &output); err != nil {
 		n.T.Fatal(err)

@@ -2,6 +2,7 @@ package importcmd
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -14,7 +15,7 @@ import (
 )
 
 func (a app) exportCommand() *cobra.Command {
-	var prune bool
+	var prune, strict bool
 	c := a.AsClient(&cobra.Command{
 		Use: "export DIR", Short: "Export all pages and files to a folder", Args: cobra.ExactArgs(1),
 		Long: `Export all pages and files to a folder. A hidden manifest keeps their names, order,
@@ -42,10 +43,11 @@ A second export to the folder names the files whose pages were deleted or rename
 			if err := a.printExport(result, args[0], time.Since(start)); err != nil {
 				return err
 			}
-			return a.judgeExport(result, prune)
+			return a.judgeExport(result, prune, strict)
 		},
 	})
 	c.Flags().BoolVar(&prune, "prune", false, "remove what the wiki has deleted or renamed since an earlier export, unless it was changed in the folder")
+	c.Flags().BoolVar(&strict, "strict", true, "exit with status 1 if a page is in conflict, or the node is still copying the wiki")
 	return c
 }
 
@@ -78,9 +80,9 @@ func (a app) warnOfMovedAside(files []string, dir string) {
 const lacksVersions = "this node lacks the exported versions, so it is behind or has another wiki"
 
 // judgeExport reports the problems of a finished export to a folder: content omitted because of access rules, leftover
-// files that match no current page or attachment, and items that failed. It returns an error if an item failed, or if
-// prune is set and the export could not tell whether some leftover files are safe to remove.
-func (a app) judgeExport(r exporter.Result, prune bool) error {
+// files that match no current page or attachment, and items that failed. It returns an error if something that the
+// caller may read is missing, or if prune is set and the export could not tell whether some leftover files are safe to remove.
+func (a app) judgeExport(r exporter.Result, prune, strict bool) error {
 	if r.Partial {
 		fmt.Fprintln(a.Stderr, "erwik: the export lacks what access rules hide from you. For all of it, add --data DIR, or set ERWIK_EDIT_TOKEN to an admin's token")
 	}
@@ -101,9 +103,19 @@ func (a app) judgeExport(r exporter.Result, prune bool) error {
 	for _, err := range r.Failed {
 		fmt.Fprintf(a.Stderr, "erwik: not exported: %v\n", err)
 	}
+	for _, name := range r.Conflicts {
+		fmt.Fprintf(a.Stderr, "erwik: %q is in conflict, so only one of its versions was exported\n", name)
+	}
+	if r.IsBehind {
+		fmt.Fprintln(a.Stderr, "erwik: this node is still copying the wiki, so the export may lack pages and edits")
+	}
 	switch {
 	case len(r.Failed) > 0:
 		return fmt.Errorf("%d of %d not exported", len(r.Failed), len(r.Failed)+r.Pages+r.Files)
+	case strict && r.IsBehind:
+		return errors.New("the export may be incomplete; repeat it later")
+	case strict && len(r.Conflicts) > 0:
+		return fmt.Errorf("the export lacks the other versions of %s; see  erwik conflicts", words.Count(len(r.Conflicts), "conflict"))
 	case prune && len(r.Stale.Unknown) > 0:
 		return fmt.Errorf("%s not pruned: that needs a complete export of the same wiki", words.Count(len(r.Stale.Unknown), "file"))
 	}

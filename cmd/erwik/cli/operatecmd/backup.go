@@ -30,9 +30,9 @@ func (a app) backupCommand() *cobra.Command {
 	c := a.AddNodeFlags(credential.Operator, &cobra.Command{
 		Use: "backup FILE", Short: "Copy the whole node to one file, while it runs", Args: cobra.ExactArgs(1),
 		Long: `Copy the whole node to one file: pages, history, attachments, accounts, objects,
-deployed services, members and keys, as of one moment. People can go on saving. Kept
-messages are included only with --messages, and the volumes of other hosts only with
---volumes. The command names whatever the file lacks, and with --strict it then fails.
+deployed services, kept messages, members and keys, as of one moment. People can go on
+saving. The volumes of other hosts are included only with --volumes. If the file lacks
+something that the node should have, the command names that, keeps the file, and fails.
 
 The file contains the private key of the node, so only its owner can read it. This needs
 the operator key, so run it on the machine of the node, with --data. It also works while
@@ -56,9 +56,9 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			return a.writeBackup(from, args[0], data, strict)
 		},
 	})
-	c.Flags().BoolVar(&options.Messages, "messages", false, "include the kept messages that the node holds")
+	c.Flags().BoolVar(&options.Messages, "messages", true, "include the kept messages that the node holds")
 	c.Flags().BoolVar(&options.Volumes, "volumes", false, "also fetch the volumes that other hosts have")
-	c.Flags().BoolVar(&strict, "strict", false, "exit with status 1 if the backup is incomplete; the file is kept")
+	c.Flags().BoolVar(&strict, "strict", true, "exit with status 1 if the backup is incomplete; the file is kept")
 	return c
 }
 
@@ -153,10 +153,7 @@ func (a app) writeBackup(from io.Reader, file, data string, strict bool) error {
 		report, place = a.Stderr, "standard output"
 		size, err = io.Copy(a.Stdout, reader)
 	} else {
-		size, err = cli.WriteAtomically(file, 0o600, watchRoom(reader, file, data, func(warning string) {
-			_ = bar.Clear() // it draws itself again
-			a.PrintNotes([]string{warning})
-		}))
+		size, err = cli.WriteAtomically(file, 0o600, watchRoom(reader, file, data))
 	}
 	reader.Close()
 	bar.Finish()
@@ -165,7 +162,7 @@ func (a app) writeBackup(from io.Reader, file, data string, strict bool) error {
 	}
 	a.PrintNotes(lacks(about))
 	var incomplete error
-	if strict && about.Incomplete > 0 {
+	if strict && about.Incomplete > about.Unfetched { // a small node's backup is whole without the files that it never holds
 		incomplete = fmt.Errorf("backup to %s: it was written, but is incomplete", place)
 	}
 	seconds := time.Since(begin).Seconds()

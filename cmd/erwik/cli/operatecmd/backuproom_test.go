@@ -8,31 +8,28 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-func TestBackupWarnsBeforeItTakesTheRoomOfSaves(t *testing.T) {
+func TestBackupStopsBeforeItTakesTheRoomOfSaves(t *testing.T) {
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
 		free, size uint64
-		warnings   int
+		fits       bool
 	}{
-		"spare room":         {40 * mib, 8 * mib, 0},
-		"small":              {21 * mib, 100_000, 0},
-		"into the headroom":  {40 * mib, 9 * mib, 1},
-		"beyond the reserve": {40 * mib, 30 * mib, 1},
+		"spare room":         {40 * mib, 8 * mib, true},
+		"small":              {21 * mib, 100_000, true},
+		"into the headroom":  {40 * mib, 9 * mib, false},
+		"beyond the reserve": {40 * mib, 30 * mib, false},
 	} {
 		var file bytes.Buffer
 		disk := func() storage.Disk {
 			return storage.Disk{Size: 96 * mib, Free: c.free - uint64(file.Len()), Reserve: 16 * mib}
 		}
-		warnings := 0
-		watch := &roomWatch{from: bytes.NewReader(make([]byte, c.size)), disk: disk, warn: func(string) {
-			warnings++
-			if free := disk().Free; free < 32*mib {
-				t.Errorf("%s: the warning comes only at %d free bytes", name, free)
-			}
-		}}
+		watch := &roomWatch{from: bytes.NewReader(make([]byte, c.size)), disk: disk}
 		copied, err := io.Copy(struct{ io.Writer }{&file}, watch) // in steps, as to a file
-		if err != nil || uint64(copied) != c.size || warnings != c.warnings {
-			t.Errorf("%s: got %d bytes, %v and %d warnings, want %d and %d", name, copied, err, warnings, c.size, c.warnings)
+		if (err == nil) != c.fits || c.fits && uint64(copied) != c.size {
+			t.Errorf("%s: got %d of %d bytes and %v, want it to fit: %t", name, copied, c.size, err, c.fits)
+		}
+		if free := disk().Free; !c.fits && free < 32*mib {
+			t.Errorf("%s: it stops only at %d free bytes, want at least %d", name, free, 32*mib)
 		}
 	}
 }

@@ -23,8 +23,11 @@ func contents(b storage.Backup) string {
 // missing, and a log of standard output lacks the warnings. So the summary itself says if the backup is incomplete.
 func endOfSummary(b storage.Backup) string {
 	text := furtherContents(b)
-	if b.Incomplete > 0 {
+	switch {
+	case b.Incomplete > b.Unfetched:
 		text += "the backup is incomplete\n"
+	case b.Unfetched > 0:
+		text += "the backup has all that this node holds, but not the whole wiki; also back up a node that has all files\n"
 	}
 	return text
 }
@@ -54,7 +57,7 @@ func nodeOf(b storage.Backup) string {
 // lacks returns a sentence for each kind of data that is missing from the backup b, with the reason. Incomplete files
 // are counted last, without the items that an earlier sentence has named.
 func lacks(b storage.Backup) (sentences []string) {
-	files := b.Incomplete
+	files := b.Incomplete - b.Unfetched
 	if b.Inventory != nil {
 		for _, item := range b.Inventory.Lacks {
 			if !item.Expected {
@@ -63,6 +66,9 @@ func lacks(b storage.Backup) (sentences []string) {
 			names := words.ListOf(item.Names, item.Count)
 			sentences = append(sentences, fmt.Sprintf("the backup lacks %s (%s): %s", words.Count(item.Count, item.Kind), names, item.Why))
 		}
+	}
+	if b.Unfetched > 0 {
+		sentences = append(sentences, "the backup lacks "+words.Count(b.Unfetched, "file revision")+" that --file-space keeps off this node")
 	}
 	if files > 0 {
 		sentences = append(sentences, words.Count(files, "file")+

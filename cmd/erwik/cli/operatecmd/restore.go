@@ -17,12 +17,16 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
+var errIncompleteRestore = errors.New("restore: the backup is incomplete. All that it has is restored, and the node can start; " +
+	"it fetches the rest from other nodes, if they have it")
+
 func (a app) restoreCommand() *cobra.Command {
-	data, options := "", node.RestoreOptions{}
+	data, options, strict := "", node.RestoreOptions{}, true
 	c := &cobra.Command{
 		Use: "restore FILE", Short: "Make a data directory from a backup", Args: cobra.ExactArgs(1),
 		Long: `Make a data directory from a file of "erwik backup". The directory must be empty or
-missing. A file that was changed or cut off is refused, and leaves nothing.
+missing. A file that was changed or cut off is refused, and leaves nothing. If the
+backup lacks something, the command restores the rest, names that, and fails.
 
 The restored node takes the place of the old one, which must never run again. Saves that
 were made after the backup come back from the other nodes. Start it with its old flags,
@@ -59,27 +63,31 @@ links and tokens on all nodes, when this one starts. Passwords stay.`,
 			if errors.Is(err, storage.ErrLocked) {
 				return node.ExplainData(data, err)
 			}
-			var packed error
+			var missing error
 			if errors.Is(err, volume.ErrPacked) {
-				packed = fmt.Errorf("%w\n  All else is restored, and the node can start. Unpack that archive in the folder volumes of a Linux host", err)
+				missing = fmt.Errorf("%w\n  All else is restored, and the node can start. Unpack that archive in the folder volumes of a Linux host", err)
 			} else if err != nil {
 				return err
+			}
+			if strict && about.Incomplete > 0 {
+				missing = errors.Join(missing, errIncompleteRestore)
 			}
 			seconds := time.Since(begin).Seconds()
 			warnings := restoreWarnings(about, options)
 			a.PrintNotes(warnings)
 			if a.JSON {
-				return errors.Join(a.PrintJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds, Warnings: warnings}), packed)
+				return errors.Join(a.PrintJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds, Warnings: warnings}), missing)
 			}
 			fmt.Fprint(a.Stderr, afterRestore(about, data, options.AsNew))
 			_, err = fmt.Fprintf(a.Stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n%s",
 				contents(about), nodeOf(about), cli.LocalTime(about.Time), data, seconds, endOfSummary(about))
-			return errors.Join(err, packed)
+			return errors.Join(err, missing)
 		},
 	}
 	c.Flags().StringVar(&data, "data", a.DataByDefault(), "data directory to make (ERWIK_DATA)")
 	c.Flags().BoolVar(&options.AsNew, "as-new", false, "give the copy a new key, so that it can run beside the old node")
 	c.Flags().BoolVar(&options.EndLogins, "end-logins", false, "end all logins and tokens of all users, on all nodes")
+	c.Flags().BoolVar(&strict, "strict", true, "exit with status 1 if the backup is incomplete; the directory is kept")
 	c.Flags().BoolVar(&a.JSON, "json", false, "print JSON")
 	return c
 }

@@ -79,7 +79,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 			s.Author = u.Username
 		}
 	}
-	for _, name := range []string{"backup-every", "backup-keep", "backup-messages", "backup-volumes"} {
+	for _, name := range []string{"backup-every", "backup-keep", "backup-volumes"} {
 		if f := c.Flags().Lookup(name); s.Backups.Dir == "" && (f.Changed || f.Value.String() != f.DefValue) {
 			return cli.Usage(fmt.Errorf("--%s needs --backup-dir", name))
 		}

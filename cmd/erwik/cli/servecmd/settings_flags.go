@@ -56,7 +56,7 @@ func (s *settings) backupFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Backups.Dir, "backup-dir", "", "write scheduled backups to this directory")
 	f.DurationVar(&s.Backups.Every, "backup-every", 24*time.Hour, "time between two backups to --backup-dir")
 	f.IntVar(&s.Backups.Keep, "backup-keep", 7, "number of backups that stay in --backup-dir")
-	f.BoolVar(&s.Backups.Messages, "backup-messages", false, "include the kept messages of services in the backups to --backup-dir")
+	f.BoolVar(&s.Backups.Messages, "backup-messages", true, "include the kept messages of services in scheduled backups")
 	f.BoolVar(&s.Backups.Volumes, "backup-volumes", false, "also fetch the volumes of other hosts for the backups to --backup-dir")
 }
 

@@ -45,6 +45,7 @@ spec:
             - {{ eq . "-" | ternary "-" (printf "/backups/%s" (base .)) | quote }}
             - --data=/data/node
             - --as-new # so that it has no lost members, and no twin on a volume that was kept
+            - --strict=false # the pod starts with what an incomplete backup has; this container's log names the rest
             {{- if $restore.endLogins }}
             - --end-logins
             {{- end }}
@@ -83,8 +84,8 @@ spec:
             - --backup-dir=/backups
             - --backup-every={{ $backup.every | default "24h" }}
             - --backup-keep={{ $backup.keep | default 7 }}
-            {{- if $backup.messages }}
-            - --backup-messages
+            {{- if eq (toString $backup.messages) "false" }}
+            - --backup-messages=false
             {{- end }}
             {{- end }}
             {{- with .Values.ingress.host }}
