@@ -111,8 +111,8 @@ func (n *Node) openAccessWeb() error {
 		},
 		Belongings: func(by authz.Principal) authz.Belongings { return n.wiki.For(by).Catalog.Belongings() },
 		Heading:    func(by authz.Principal, name string) string { return n.wiki.For(by).Catalog.Heading(page.Name(name)) },
-		Contents: func(by authz.Principal, folder string, isWanted func(string) bool) (authz.Contents, error) {
-			return n.contentsOf(by, folder, isWanted)
+		Contents: func(by authz.Principal, folder string, isWanted, isHidden func(string) bool) (authz.Contents, error) {
+			return n.contentsOf(by, folder, isWanted, isHidden)
 		},
 		Outside:     outside(n.Addr()),
 		Webhooks:    outsiders{n}.Webhooks,

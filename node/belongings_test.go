@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -235,17 +236,12 @@ func TestDeletedPagesFollowADetectedRename(t *testing.T) {
 func TestPastedPictureIsClosedWithItsNote(t *testing.T) {
 	t.Parallel()
 	movesByFiles(t, func(t *testing.T, o office, change func(func(string))) {
-		write := func(dir, name, text string) {
-			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-				t.Fatal(err)
-			}
-		}
 		o.hana.create("HR/Pay", "The pay of this year.\n")
 		o.hana.attach("form.txt")
 		o.hana.want(200, "PUT", "/-/files/form.txt?base=current", "the second version")
-		change(func(dir string) { write(dir, "first.svg", "<svg>Ann earns 4000.</svg>") })
-		change(func(dir string) { write(dir, "HR/Pay.md", "![[first.svg]] ![[second.svg]] [[form.txt]]\n") })
-		change(func(dir string) { write(dir, "second.svg", "<svg>Bob earns 3000.</svg>") })
+		change(func(dir string) { writeIn(t, dir, "first.svg", "<svg>Ann earns 4000.</svg>") })
+		change(func(dir string) { writeIn(t, dir, "HR/Pay.md", "![[first.svg]] ![[second.svg]] [[form.txt]]\n") })
+		change(func(dir string) { writeIn(t, dir, "second.svg", "<svg>Bob earns 3000.</svg>") })
 		for _, name := range []string{"first.svg", "second.svg"} {
 			o.rita.want(404, "GET", "/-/files/"+name, "")
 			o.hana.want(200, "GET", "/-/files/HR/Pay/"+name, "", "earns")
@@ -267,4 +263,103 @@ func TestPushKeepsNoPageOpenInAClosedFolder(t *testing.T) {
 		t.Errorf("got %s, want a refusal with %q", output, want)
 	}
 	o.operator.lacks("access/rules", "HR/Prices")
+}
+
+func TestPastedPictureOfASharedNote(t *testing.T) {
+	t.Parallel()
+	movesByFiles(t, func(t *testing.T, o office, change func(func(string))) {
+		eve := o.operator.addExternal("eve", api.RoleEditor)
+		o.hana.create("HR/Spec", "Our spec.\n")
+		o.root.share("HR/Spec", "add=eve&level=write")
+		eve.overwrite("HR/Spec", "Our spec.\n\n![[guessed.svg]]\n")
+		const text = "Our spec.\n\n![[guessed.svg]]\n\n![[pasted.svg]]\n"
+		change(func(dir string) {
+			writeIn(t, dir, "guessed.svg", "<svg>For another note.</svg>")
+			writeIn(t, dir, "pasted.svg", "<svg>Our plan.</svg>")
+			writeIn(t, dir, "HR/Spec.md", text)
+		})
+		o.rita.want(404, "GET", "/-/files/pasted.svg", "")
+		eve.want(200, "GET", "/HR/Spec", "", `src="/-/files/HR/Spec/pasted.svg"`)
+		eve.want(404, "GET", "/-/files/HR/Spec/guessed.svg", "")
+		o.hana.wantSource("HR/Spec", text) // an open editor has nothing to undo
+		o.operator.want(200, "GET", "doctor", "", "than their page HR/Spec: guessed.svg")
+	})
+}
+
+func TestPastedPictureOfAConflict(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	o := newOffice(t, Config{Folders: []string{dir}})
+	o.hana.create("HR/Spec", "Our spec.\n")
+	o.root.node.awaitFolder(t)
+	o.hana.overwrite("HR/Spec", "Our plan.\n")
+	o.root.node.awaitFolder(t)
+	writeIn(t, dir, "pasted.svg", "<svg>Our plan.</svg>")
+	writeIn(t, dir, "HR/Spec.md", "Our ![[pasted.svg]]\n")
+	o.hana.await("pages/HR/Spec", `"conflict":true`)
+	o.hana.await("/-/files/HR/Spec/pasted.svg", "Our plan")
+	o.rita.want(404, "GET", "/-/files/pasted.svg", "")
+}
+
+func TestRuleFollowsARewrittenDirectory(t *testing.T) {
+	t.Parallel()
+	movesByFiles(t, func(t *testing.T, o office, change func(func(string))) {
+		o.hana.create("HR/Case", "Carl is ill.\n")
+		change(func(dir string) {
+			elsewhere := t.TempDir() // so that the node never sees the old text under the new name
+			writeIn(t, elsewhere, "Case.md", "Nothing of the earlier words remains here.\n")
+			writeIn(t, elsewhere, "Added.md", "Bob leaves.\n")
+			if err := errors.Join(os.RemoveAll(filepath.Join(dir, "HR")), os.Rename(elsewhere, filepath.Join(dir, "People"))); err != nil {
+				t.Fatal(err)
+			}
+		})
+		for _, name := range []string{"People/Case", "People/Added"} {
+			o.hana.want(200, "GET", "pages/"+name, "")
+			o.rita.want(404, "GET", "pages/"+name, "")
+		}
+	})
+}
+
+func TestEditorSavesAfterAMove(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	o := newOffice(t, Config{Folders: []string{dir}})
+	const text = "We meet on Monday.\n\nWe talk about pay.\n"
+	for _, name := range []string{"Added", "Changed", "Other"} {
+		o.hana.create(name, text)
+	}
+	o.root.node.awaitFolder(t)
+	for _, name := range []string{"Added", "Changed", "Other"} {
+		o.hana.move(name, "HR/"+name)
+	}
+	o.root.node.awaitFolder(t)
+	writeIn(t, dir, "Added.md", text+"\nBob leaves.\n")
+	writeIn(t, dir, "Changed.md", strings.Replace(text, "Monday", "Friday", 1))
+	writeIn(t, dir, "Other.md", "A new note.\n")
+	o.hana.await("/HR/Added.md", "Bob leaves")
+	o.hana.await("pages/HR/Changed", `"conflict":true`)
+	o.rita.await("/Other.md", "A new note")
+	o.rita.want(404, "GET", "pages/Added", "")
+	o.rita.want(404, "GET", "pages/Changed", "")
+}
+
+func TestEmbedOfAClosedPageOutlastsARename(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	bob := o.operator.addUser("bob", api.RoleEditor)
+	bob.attach("Dir/chart.png")
+	o.hana.create("HR/Org", "![[Dir/chart.png]]")
+	bob.move("Dir/", "Charts")
+	o.hana.want(200, "GET", "/HR/Org", "", `<img src="/-/files/Dir/chart.png"`)
+}
+
+func TestSharingPromisesNoHiddenComments(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	o.hana.create("HR/Draft", "text")
+	o.hana.comment("HR/Draft", "before the rename", "")
+	o.hana.move("HR/Draft", "HR/Spec")
+	o.hana.comment("HR/Spec", "after it", "")
+	o.root.agree("HR/Spec", o.root.sendDialog(409, "HR/Spec", "add=rita", "comments (1)"))
+	o.rita.lacks("comments/HR/Spec", "before the rename")
 }

@@ -13,7 +13,7 @@ import (
 const maxCounted = 10_000
 
 // contentsOf counts what the rule of a page or folder governs, as far as it is wanted.
-func (n *Node) contentsOf(by authz.Principal, folder string, isWanted func(name string) bool) (found authz.Contents, err error) {
+func (n *Node) contentsOf(by authz.Principal, folder string, isWanted, isHidden func(name string) bool) (found authz.Contents, err error) {
 	below, err := n.store.Paths(strings.TrimPrefix(folder+"/", "/"), "", maxCounted)
 	if err != nil {
 		return found, err
@@ -28,7 +28,7 @@ func (n *Node) contentsOf(by authz.Principal, folder string, isWanted func(name 
 			return found, err
 		}
 	}
-	found.Comments, err = n.team.comments.CountUnder(by, isWanted)
+	found.Comments, err = n.team.comments.CountUnder(by, isWanted, isHidden)
 	return found, err
 }
 

@@ -136,6 +136,13 @@ func moveIn(t *testing.T, dir, from, to string) {
 	}
 }
 
+func writeIn(t *testing.T, dir, name, text string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func onDisk(name string, isFolder bool) string {
 	if isFolder {
 		return name

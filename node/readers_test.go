@@ -156,6 +156,7 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 	o.hana.want(200, "GET", "pages/Notes?rev="+old, "")
 	o.rita.want(404, "GET", "pages/Notes?rev="+old, "")
 	o.rita.lacks("recent", "HR/")
+	o.rita.lacks("/-/recent", `<span class="badge">deleted`)
 	o.rita.want(404, "GET", "/-/files/scan.png", "")
 	o.rita.want(200, "GET", "/-/files/logo.png", "")
 	o.operator.lacks("access/rules", "concurrently")

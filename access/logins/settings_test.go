@@ -88,11 +88,12 @@ func TestSuspensionClosesEveryWayIn(t *testing.T) {
 	b.SetSSO(sso.Options{Issuer: "https://id.example", UserHeader: "Remote-User"})
 	b.Set("ann", api.UserRequest{Password: GoodPassword, ProxyName: "ann"})
 	b.Set("bob", api.UserRequest{OIDCSubject: "7"})
-	session, token := Got(b.Login("ann", GoodPassword)), b.Token("ann")
+	session := Got(b.Login("ann", GoodPassword))
 	proxied := RequestWith(logins.Session{})
 	proxied.Header.Set("Remote-User", "ann")
 	Heal(a, b, c)
 
+	token := b.Token("ann") // unknown to c, which would end it with the logins
 	a.Must(a.Logins.Suspend(ctx, ByOperator, "ann"))
 	a.Must(a.Logins.Suspend(ctx, ByOperator, "bob"))
 	c.Must(c.Logins.EndAllLogins(ctx, ByOperator, "ann")) // concurrent, and not suspended

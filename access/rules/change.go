@@ -26,6 +26,8 @@ type Change struct {
 	NeedsTokens bool
 	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
 	Opens func(name string) bool
+	// StaysClosed reports whether nobody of Gain may read a name afterwards.
+	StaysClosed func(name string) bool
 
 	service  *Service
 	by       authz.Principal
@@ -70,6 +72,10 @@ func (svc *Service) planIn(s policy, by authz.Principal, name string, fill func(
 	mayRegister := func(r directory.Rule) bool { return r.Read.And(r.Write).MetBy(visitor()) }
 	c.NeedsTokens = folder == "" && mayRegister(before) && !mayRegister(after)
 	c.Opens = opened(s, next)
+	c.StaysClosed = func(name string) bool {
+		shutOut := c.After.Compare(name, folder).Gain
+		return !slices.ContainsFunc(c.Gain, func(who string) bool { return !slices.Contains(shutOut, who) })
+	}
 	c.noteWiderRules(next, before.Read, after.Read)
 	return c, nil
 }

@@ -16,7 +16,7 @@ func (h *Handler) gainNotes(c route.Call, change *rules.Change) ([]i18n.Message,
 	if len(change.Gain) == 0 {
 		return nil, nil
 	}
-	found, err := h.Contents(c.Principal(), change.Folder, change.Opens)
+	found, err := h.Contents(c.Principal(), change.Folder, change.Opens, change.StaysClosed)
 	parts := describeContents(found)
 	if err != nil || len(parts) == 0 {
 		return nil, err

@@ -59,7 +59,7 @@ type Config struct {
 	// Heading returns the title of the named page, or "" if that only repeats its name, or if by may not read the page.
 	Heading func(by authz.Principal, name string) string
 	// Contents counts what lies at and below a name, as far as it is wanted.
-	Contents func(by authz.Principal, folder string, isWanted func(name string) bool) (authz.Contents, error)
+	Contents func(by authz.Principal, folder string, isWanted, isHidden func(name string) bool) (authz.Contents, error)
 	// Webhooks returns those that also tell of closed pages.
 	Webhooks func() ([]authz.Webhook, error)
 	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.

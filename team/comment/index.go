@@ -275,11 +275,13 @@ func newest(sorted []*filed, since api.Moment, q api.ActivityQuery) (found []*fi
 	return found
 }
 
-// CountUnder returns how many comments a caller may read that lie, or were written, under a wanted name. It reads all.
-func (b *Board) CountUnder(by authz.Principal, isWanted func(name string) bool) (count int, err error) {
+// CountUnder returns how many comments a caller may read that lie, or were written, under a wanted name, and
+// under no hidden one. It reads all.
+func (b *Board) CountUnder(by authz.Principal, isWanted, isHidden func(name string) bool) (count int, err error) {
 	err = b.read(func(x index) {
 		for _, c := range x.byFolder[""] {
-			if by.CanRead(c.page) && c.isReadableBy(by) && slices.ContainsFunc(append(c.names(), c.page), isWanted) {
+			names := append(c.names(), c.page)
+			if by.CanRead(c.page) && c.isReadableBy(by) && slices.ContainsFunc(names, isWanted) && !slices.ContainsFunc(names, isHidden) {
 				count++
 			}
 		}

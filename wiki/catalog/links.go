@@ -247,7 +247,7 @@ func (l *links) File(target string, wiki bool) (name string, image, ok bool) {
 		return "", false, false
 	}
 	file, err := page.ParseFileName(names[0])
-	if err == nil && l.isShown() && l.HasRules() {
+	if err == nil && l.isShown() && l.HasRules() && !l.Exists(file.Shown()) { // an old name leads on
 		file = l.placeOfFile(target, file)
 	}
 	return file.Shown(), file.IsImage(), err == nil

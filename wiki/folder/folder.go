@@ -22,6 +22,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -84,6 +85,7 @@ type Folder struct {
 	descriptors map[string]int // held for each watched directory
 
 	unfinished *unfinished
+	takenAway  *lru.Cache[string, takenAway] // by git path
 
 	comparing sync.RWMutex // held for reading by each comparison
 	moving    sync.Mutex   // see checkReaders
@@ -189,6 +191,7 @@ func open(cfg Config) (*Folder, error) {
 		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{}, unfetched: map[string]storage.ChunkID{},
 	}
 	f.pairing.folder, f.unfinished = f, newUnfinished()
+	f.takenAway = lru.New[string, takenAway](maxTakenAway, nil)
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
 }

@@ -26,14 +26,17 @@ func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error
 	}
 	from, _ := page.ShownPath(old.git)
 	to, _ := page.ShownPath(c.shown.git)
-	checked, err := rename.Check(plan, rename.Change{
-		Pairs:     []rename.Pair{{From: from, To: to}},
-		IsVacated: func(folder string) (bool, error) { return f.lacksDir(c.root, folder) },
-	})
-	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+	err = f.followRules(ctx, c, plan, rename.Change{Pairs: []rename.Pair{{From: from, To: to}}})
+	if errors.Is(err, scoped.ErrChange) {
 		f.holdMove(old, c)
-		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Steps(ctx, f.cfg.Pages)}
 	}
+	return f.refusalOf(ctx, err)
+}
+
+// followRules checks a change, and saves the rules that follow it. The caller holds moving.
+func (f *Folder) followRules(ctx context.Context, c *compared, plan *scoped.Plan, change rename.Change) error {
+	change.IsVacated = func(folder string) (bool, error) { return f.lacksDir(c.root, folder) }
+	checked, err := rename.Check(plan, change)
 	if err != nil {
 		return err
 	}
@@ -42,6 +45,15 @@ func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error
 	}
 	f.unfinished.addMove(checked)
 	return plan.Save(ctx)
+}
+
+// refusalOf turns a change of readers into the reason why a file is not synced. It returns other errors as they are.
+func (f *Folder) refusalOf(ctx context.Context, err error) error {
+	change, isChange := errors.AsType[*scoped.ChangeError](err)
+	if !isChange {
+		return err
+	}
+	return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Steps(ctx, f.cfg.Pages)}
 }
 
 // holdMove keeps the page of the file old, which waits at the place of c.

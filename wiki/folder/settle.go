@@ -49,6 +49,8 @@ type compared struct {
 	shown    *shown
 	erasures *erased.State // before the page was read
 	do       action
+	// isDoubtful says that the file may be a new one, although it has a baseline; see recallTakenAway.
+	isDoubtful bool
 }
 
 // settle makes a file and its page equal.
@@ -218,6 +220,7 @@ func (f *Folder) apply(ctx context.Context, c *compared) (err error) {
 	case writeOut:
 		next, err = f.writeOut(ctx, c)
 	case removeFile:
+		f.noteTakenAway(c)
 		err = f.pairing.retire(ctx, c)
 	case deletePage:
 		err = f.deletePage(ctx, c)

@@ -106,6 +106,14 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 		if n, err := f.takeMove(ctx, c); n != nil || err != nil {
 			return n, err
 		}
+		if err := f.recallTakenAway(ctx, c); err != nil {
+			return nil, err
+		}
+	}
+	if !c.baseline.known() && !c.shown.live {
+		if err := f.checkNewDirectory(ctx, c); err != nil {
+			return nil, err
+		}
 	}
 	if !c.baseline.known() {
 		if err := f.pairing.checkSpelling(c.shown.git, c.baseline.File); err != nil {
@@ -171,7 +179,7 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 	if err != nil {
 		return page.Saved{}, err
 	}
-	if stale {
+	if stale || c.isDoubtful {
 		e.Apart, e.Summary = true, staleSummary
 	}
 	saved, err := f.cfg.Pages.Save(ctx, e)

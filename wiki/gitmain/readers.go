@@ -53,10 +53,12 @@ func (m *Main) checkReaders(
 	for _, e := range edits {
 		deleted[e.path] = e.blob.IsZero()
 	}
-	change := rename.Change{
-		Pairs: renamesIn(edits), Texts: append([]rename.Pair{}, moves...),
-		IsVacated: func(folder string) (bool, error) { return m.isEmptied(folder, deleted) },
+	change := rename.Change{Pairs: renamesIn(edits), IsVacated: func(folder string) (bool, error) { return m.isEmptied(folder, deleted) }}
+	namesakes, err := findNamesakes(plan, gone, edits, change.IsVacated)
+	if err != nil {
+		return checked, err
 	}
+	change.Texts = append(append([]rename.Pair{}, moves...), namesakes...)
 	checked, err = rename.Check(plan, change)
 	if errors.Is(err, scoped.ErrChange) { // only now, so that rules have followed the likeliest pairs
 		isKnown := func(move rename.Pair) bool { return others[move] != "" && !plan.Widens(others[move], move.To) }
@@ -228,6 +230,51 @@ func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.
 		moves = append(moves, move)
 	}
 	return moves, others, nil
+}
+
+// findNamesakes returns the moves to wider readers that only their names reveal, since their texts are rewritten: a
+// folder is emptied, and a new one has most of its names.
+func findNamesakes(plan *scoped.Plan, gone []match.File, edits []edit, isEmptied func(folder string) (bool, error)) (moves []rename.Pair, err error) {
+	byBase, sizes := map[string][]string{}, map[string]int{}
+	for _, old := range gone {
+		byBase[path.Base(old.Path)] = append(byBase[path.Base(old.Path)], old.Path)
+		for folder := range authz.Folders(old.Path) {
+			sizes[folder]++
+		}
+	}
+	var folders []rename.Pair
+	explained, compared := map[rename.Pair][]rename.Pair{}, 0
+	for _, e := range edits {
+		name := shownName(e.path)
+		for _, old := range byBase[path.Base(name)] {
+			if compared++; compared > len(edits)+maxPairs || e.blob.IsZero() || !plan.Widens(old, name) {
+				continue
+			}
+			for _, folder := range rename.RenamedFolders(rename.Pair{From: old, To: name}) {
+				if explained[folder] == nil {
+					folders = append(folders, folder)
+				}
+				explained[folder] = append(explained[folder], rename.Pair{From: old, To: name})
+			}
+		}
+	}
+	for _, folder := range folders {
+		isTaken, err := plan.IsOccupied(folder.To)
+		if err != nil {
+			return nil, err
+		}
+		if isTaken || 2*len(explained[folder]) < sizes[folder.From] {
+			continue
+		}
+		isVacated, err := isEmptied(folder.From)
+		if err != nil {
+			return nil, err
+		}
+		if isVacated {
+			moves = append(moves, explained[folder]...)
+		}
+	}
+	return moves, nil
 }
 
 // reportKept names the edits that will not follow their pages, which the wiki has renamed meanwhile.

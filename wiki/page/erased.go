@@ -15,7 +15,7 @@ import (
 //
 // Errors: [ErrNoPage], and one that has the new name if the page was moved away.
 func (s *Service) AllCommits(name Name) ([]storage.Hash, error) {
-	all, movedTo, err := s.caches().lineage.All(pathOf(string(name)), s.whole.Revisions)
+	all, movedTo, err := s.caches().lineage.All(PathOf(string(name)), s.whole.Revisions)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("list commits of %q: %w", name, err)

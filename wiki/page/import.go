@@ -199,7 +199,7 @@ func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error)
 
 // setFrom notes what the page was renamed from.
 func (im *Importer) setFrom(d *storage.Draft, from *Origin) error {
-	path := pathOf(string(from.Name))
+	path := PathOf(string(from.Name))
 	if !from.Commit.IsZero() {
 		d.From = &storage.Source{Path: path, Commit: from.Commit}
 		return nil

@@ -13,7 +13,7 @@ import (
 // that page's names, and none of other pages. Of a rename, it lists the commit under the new name. Revisions
 // under a name that the caller may not read are left out. The name of a file begins with [FilesFolder].
 func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revision, error) {
-	path := pathOf(string(name))
+	path := PathOf(string(name))
 	heads, err := s.store.Heads(path)
 	if err != nil || len(heads) == 0 {
 		return nil, err

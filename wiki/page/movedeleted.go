@@ -17,9 +17,9 @@ import (
 // eachPathIn visits the paths of pages and files at and below a name, also deleted ones. It stops at the first error.
 func (s *Service) eachPathIn(folder string, visit func(name string, p storage.PathHeads) error) error {
 	for _, name := range []string{folder, FilesFolder + folder} {
-		heads, err := s.store.Heads(pathOf(name))
+		heads, err := s.store.Heads(PathOf(name))
 		if err == nil && len(heads) > 0 {
-			err = visit(name, storage.PathHeads{Path: pathOf(name), Heads: heads})
+			err = visit(name, storage.PathHeads{Path: PathOf(name), Heads: heads})
 		}
 		if err != nil {
 			return err
@@ -72,7 +72,7 @@ func (s *Service) areDeletions(heads []storage.Head) (bool, error) {
 
 // IsFree reports whether a page or file can come to a name without displacing one that stands there, or is deleted there.
 func (s *Service) IsFree(name string) (bool, error) {
-	heads, err := s.store.Heads(pathOf(name))
+	heads, err := s.store.Heads(PathOf(name))
 	if err != nil || s.Exists(name) {
 		return false, err
 	}
@@ -87,7 +87,7 @@ func (s *Service) MoveDeletedStep(ctx context.Context, from, to string) (Step, e
 	if err != nil || !isFree {
 		return nil, err
 	}
-	gone, err := s.store.Heads(pathOf(from))
+	gone, err := s.store.Heads(PathOf(from))
 	if err != nil {
 		return nil, err
 	}
@@ -96,15 +96,15 @@ func (s *Service) MoveDeletedStep(ctx context.Context, from, to string) (Step, e
 		return nil, err
 	}
 	last, content, err := s.lastContent(ctx, from, hashes(gone))
-	if last == nil || last.Path != pathOf(from) {
+	if last == nil || last.Path != PathOf(from) {
 		return nil, err
 	}
-	there, err := s.store.Heads(pathOf(to))
+	there, err := s.store.Heads(PathOf(to))
 	if err != nil {
 		return nil, err
 	}
 	arrival := storage.Draft{
-		Kind: last.Kind, Path: pathOf(to), Content: content, Parents: hashes(there),
+		Kind: last.Kind, Path: PathOf(to), Content: content, Parents: hashes(there),
 		From: &storage.Source{Path: last.Path, Commit: last.Hash},
 	}
 	// A rename is known by a deletion that has the source of the arrival among its parents.

@@ -7,8 +7,8 @@ import (
 
 // This file follows renames of pages and files alike. Names of files begin with [FilesFolder].
 
-// pathOf is the reverse of [ShownPath].
-func pathOf(shown string) string {
+// PathOf is the reverse of [ShownPath].
+func PathOf(shown string) string {
 	if file, isFile := strings.CutPrefix(shown, FilesFolder); isFile {
 		return FileName(file).Path()
 	}
@@ -17,11 +17,11 @@ func pathOf(shown string) string {
 
 // OldNames returns the other names under which a page or file has revisions that the caller may read, sorted.
 func (s *Service) OldNames(name string) ([]string, error) {
-	heads, err := s.store.Heads(pathOf(name))
+	heads, err := s.store.Heads(PathOf(name))
 	if err != nil || s.areErased(heads) && !s.Exists(name) {
 		return nil, err
 	}
-	extents, err := s.caches().lineage.Extents(pathOf(name))
+	extents, err := s.caches().lineage.Extents(PathOf(name))
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (s *Service) OldNames(name string) ([]string, error) {
 // renamedFile returns the live file to which the name of a deleted one leads, or "". Of concurrent renames, which
 // have the same content, it follows the first.
 func (s *Service) renamedFile(old string) Name {
-	heads, err := s.store.Heads(pathOf(old))
+	heads, err := s.store.Heads(PathOf(old))
 	if err != nil || len(heads) == 0 || s.Exists(old) {
 		return ""
 	}

@@ -85,7 +85,7 @@ func (s *Service) mayCarryTo(edits []storage.Hash, to Name) (bool, error) {
 
 // carriedSummary is the summary under an old name whose edits went to another, which it names if its readers may know.
 func (s *Service) carriedSummary(old, to Name) string {
-	if s.mayCross(pathOf(string(to)), old) != nil {
+	if s.mayCross(PathOf(string(to)), old) != nil {
 		return editkind.CarrySummary("")
 	}
 	return editkind.CarrySummary(string(to))

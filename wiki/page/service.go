@@ -237,7 +237,7 @@ func hashes(heads []storage.Head) []storage.Hash {
 // Holds reports whether this node has a revision of the page, or of a file named below [FilesFolder], live or
 // deleted. It reads only the heads.
 func (s *Service) Holds(name Name) bool {
-	heads, err := s.store.Heads(pathOf(string(name)))
+	heads, err := s.store.Heads(PathOf(string(name)))
 	return err == nil && len(heads) > 0
 }
 

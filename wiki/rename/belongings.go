@@ -29,7 +29,7 @@ func (p *plan) planOwnFiles(o owner) error {
 		if p.names[file] != "" || !p.isOwnFile(o, file, hasSubpages) {
 			return nil
 		}
-		target := p.freeName(Pair{o.from, o.to}.apply(file))
+		target := p.freeName(Pair{o.from, o.to}.Apply(file))
 		if p.LeavesFiles || !p.canMove(file, target) || o.hasMoved() && !p.harmsNobody(file, target) {
 			p.ownFiles = append(p.ownFiles, file)
 			return nil
@@ -112,11 +112,12 @@ func (p *plan) canMove(file, target string) bool {
 }
 
 // harmsNobody reports whether a file can move without a question: it gains no reader, and no page that uses it loses it.
-// That includes pages which the mover may not read.
 func (p *plan) harmsNobody(file, target string) bool {
-	if p.readers.Widens(file, target) {
-		return false
-	}
+	return !p.readers.Widens(file, target) && p.servesAllLinkers(file, target)
+}
+
+// servesAllLinkers reports whether no page that uses a file loses it by a move, even one that the mover may not read.
+func (p *plan) servesAllLinkers(file, target string) bool {
 	if !p.readers.Widens(target, file) {
 		return true
 	}

@@ -217,8 +217,8 @@ func followIfRenamed(readers *scoped.Plan, c Change, folder Pair) (isRenamed boo
 	return true, readers.Follow(folder.From, folder.To, false)
 }
 
-// apply returns the new name of a page or file that lies at or below a renamed folder.
-func (folder Pair) apply(name string) string {
+// Apply returns the new name of a page or file that lies at or below a renamed folder.
+func (folder Pair) Apply(name string) string {
 	renamed := folder.To + string(bare(name))[len(folder.From):]
 	if isFile(name) {
 		return page.FilesFolder + renamed

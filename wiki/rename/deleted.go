@@ -24,7 +24,7 @@ func (p *plan) planDeleted(folder Pair, isWhole bool) error {
 		if !isOwn || p.taken[name] || !p.wiki.Readers.MayWrite(name) {
 			continue
 		}
-		target, err := p.freeNameForDeleted(folder.apply(name))
+		target, err := p.freeNameForDeleted(folder.Apply(name))
 		if err != nil {
 			return err
 		}

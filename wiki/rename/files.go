@@ -16,6 +16,7 @@ const filesSummary = "moved attachments below their page"
 // saveFiles saves a plan in which only files get new names, and changes the links to them.
 func (p *plan) saveFiles(ctx context.Context) (err error) {
 	p.links, p.updated, p.broken = NewRelinker(p.wiki, p.names), map[page.Name]bool{}, map[page.Name]bool{}
+	p.links.isUnasked = true
 	concerned := append(slices.Sorted(maps.Keys(p.names)), p.links.LinkingPages()...)
 	planStep := func(i int) (page.Step, error) { return p.planDrafts(ctx, concerned[i]) }
 	steps := make([]page.Step, len(concerned))

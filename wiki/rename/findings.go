@@ -16,8 +16,8 @@ import (
 // maxFindings is how many pages doctor lists.
 const maxFindings = 50
 
-// Findings notes the pages that have fewer readers than their originals, or than the files that their renames have left
-// behind. Nothing on such a page shows that these files exist.
+// Findings notes the pages that have fewer readers than their originals, than the files that their renames have left
+// behind, or than those that no other page uses. Nothing on such a page shows that these files are open.
 func (f BelongingsFinder) Findings() []api.Finding {
 	all, err := f.openFileFindings()
 	if err != nil {
@@ -40,12 +40,13 @@ func (f BelongingsFinder) openFileFindings() (all []api.Finding, _ error) {
 		if err != nil {
 			return all, err
 		}
-		var open []string
+		open := slices.DeleteFunc(LiveFilesOf(f.Wiki, page.Name(name)), func(file string) bool { return !f.isOpenForNoPage(readers, file) })
 		for _, file := range files {
 			if !authz.Contains(name, file.Name) && readers.Widens(name, file.Name) {
-				open = append(open, string(bare(file.Name)))
+				open = append(open, file.Name)
 			}
 		}
+		open = sortedBare(open)
 		if len(open) == 0 {
 			continue
 		}
@@ -58,20 +59,29 @@ func (f BelongingsFinder) openFileFindings() (all []api.Finding, _ error) {
 	return all, nil
 }
 
-// suspects returns the sorted pages that have, or last had, a name beside or above a file with more readers. Beginning
-// with the files spares reading the history of every page.
+// isOpenForNoPage reports whether all pages that use a file have fewer readers than it, by the rule of a folder.
+func (f BelongingsFinder) isOpenForNoPage(readers *scoped.Plan, file string) bool {
+	linkers := f.Wiki.Links.AllLinkers(file)
+	needsIt := func(linker string) bool { return !readers.Widens(linker, file) }
+	return len(linkers) > 0 && !slices.ContainsFunc(linkers, needsIt) && !readers.HasRule(file)
+}
+
+// suspects returns the sorted pages that use an [BelongingsFinder.isOpenForNoPage] file, and those that have, or last
+// had, a name beside or above a file with more readers. Beginning with the files spares reading the history of every page.
 func (f BelongingsFinder) suspects(readers *scoped.Plan) []string {
-	filesAt := map[string][]string{}
+	filesAt, pages := map[string][]string{}, map[string]bool{}
 	for _, name := range f.Names() {
 		if !isFile(name) {
 			continue
+		}
+		if f.isOpenForNoPage(readers, name) {
+			pages[slices.Min(f.Wiki.Links.AllLinkers(name))] = true
 		}
 		for _, at := range []string{bare(name).Folder(), original.PageBeside(string(bare(name)))} {
 			filesAt[at] = append(filesAt[at], name)
 		}
 	}
 	delete(filesAt, "")
-	pages := map[string]bool{}
 	for name, files := range filesAt {
 		if !f.Wiki.Pages.Exists(name) {
 			name = string(f.Wiki.Pages.RenamedTo(page.Name(name)))

@@ -5,14 +5,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// pastedWithin is how long a new file counts as pasted into the page that comes to use it. An older one was put in its
-// place on purpose, and a link does not take it from there.
-const pastedWithin = 24 * time.Hour
 
 // Arrived is what a push or a synced folder has saved.
 type Arrived struct {
@@ -34,13 +29,13 @@ func Finish(ctx context.Context, w Wiki, a Arrived) (files []string, err error) 
 	if p.readers, err = w.Readers.Plan(); err != nil {
 		return nil, err
 	}
-	if len(a.Moves) == 0 && !p.readers.HasBorders() {
+	if len(a.Moves) == 0 && len(p.readers.RuledFolders()) == 0 {
 		return nil, nil
 	}
 	if err := w.Links.Await(ctx); err != nil {
 		return nil, err
 	}
-	if err := p.planAfter(a); err != nil {
+	if err := p.planAfter(ctx, a); err != nil {
 		return nil, err
 	}
 	if len(p.names) > 0 {
@@ -69,7 +64,7 @@ func (p *plan) ownersIn(moves []Checked) (owners []owner) {
 }
 
 // planAfter plans all that follows the moves and saves.
-func (p *plan) planAfter(a Arrived) error {
+func (p *plan) planAfter(ctx context.Context, a Arrived) error {
 	owners := p.ownersIn(a.Moves)
 	for _, o := range owners {
 		if err := p.planOwnFiles(o); err != nil {
@@ -84,45 +79,10 @@ func (p *plan) planAfter(a Arrived) error {
 			return err
 		}
 	}
-	if err := p.planPasted(a.Saved); err != nil {
+	if err := p.planPasted(ctx, a.Saved); err != nil {
 		return err
 	}
 	return p.planDeletedAfter(a.Moves, owners)
-}
-
-// planPasted closes the new files that some saved pages use, and the saved files that are new, with their pages.
-func (p *plan) planPasted(saved []string) error {
-	if !p.readers.HasBorders() {
-		return nil
-	}
-	var pages []string
-	for _, name := range saved {
-		if isFile(name) {
-			pages = append(pages, p.wiki.Links.AllLinkers(name)...)
-		} else {
-			pages = append(pages, name)
-		}
-	}
-	slices.Sort(pages)
-	for _, name := range slices.Compact(pages) {
-		var pasted []string
-		for _, file := range p.wiki.Links.LinkedFiles(page.Name(name)) {
-			if !p.readers.Widens(name, string(file)) {
-				continue
-			}
-			isNew, err := p.wiki.Pages.IsNewFile(string(file), pastedWithin)
-			if err != nil {
-				return err
-			}
-			if isNew {
-				pasted = append(pasted, string(file))
-			}
-		}
-		if err := p.planAttachments(owner{from: name, to: name, now: name}, pasted); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // planDeletedAfter takes along what was deleted in the folders that have moved, and below the pages that have.

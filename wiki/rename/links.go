@@ -50,12 +50,14 @@ type Preview interface {
 
 // Relinker changes links so that they lead to the same pages after a move.
 type Relinker struct {
-	names      map[string]string
-	preview    Preview
-	markdown   *markdown.Renderer
-	retitled   string // the old name of a page that also gets another title, or ""
-	folder     Pair   // is zero unless a folder is renamed
-	keepsWords bool   // each changed wikilink shows the words that it did
+	names    map[string]string
+	preview  Preview
+	markdown *markdown.Renderer
+	retitled string // the old name of a page that also gets another title, or ""
+	// isUnasked spares the wikilinks that still lead there. An editor may have the page open, and would undo the change.
+	isUnasked  bool
+	folder     Pair // is zero unless a folder is renamed
+	keepsWords bool // each changed wikilink shows the words that it did
 	// onlyTaken has the endangered pages in which links break only because a new name takes them.
 	onlyTaken map[page.Name]bool
 }
@@ -138,7 +140,7 @@ func (r *Relinker) rewrite(
 			continue
 		}
 		wentByTitle := l.GoesByTitle(r.preview.Before(from.Name))
-		if still && wentByTitle {
+		if still && (wentByTitle || l.Wiki && r.isUnasked) {
 			continue
 		}
 		if !may(l, want) {

@@ -121,9 +121,12 @@ type Plan struct {
 // HasRules reports whether any two names can have different readers.
 func (p *Plan) HasRules() bool { return p.book != nil }
 
-// HasBorders reports whether there is a rule below the top of the wiki that the mover may know.
-func (p *Plan) HasBorders() bool {
-	return p.book != nil && slices.ContainsFunc(p.book.Folders(), func(folder string) bool { return folder != "" })
+// RuledFolders returns the names below the top of the wiki that have a rule, as far as the mover may know them.
+func (p *Plan) RuledFolders() []string {
+	if p.book == nil {
+		return nil
+	}
+	return slices.DeleteFunc(p.book.Folders(), func(folder string) bool { return folder == "" })
 }
 
 // Compare returns who would gain and lose the right to read a text that moves from one name to another.
@@ -257,7 +260,7 @@ func (e *ChangeError) Steps(ctx context.Context, pages *page.Service) string {
 // Command returns the command that confirms a rename.
 func (e *ChangeError) Command() string {
 	if strings.HasPrefix(e.From, page.FilesFolder) {
-		return "erwik file put " + words.Quote(shown(e.To))
+		return fmt.Sprintf("erwik file mv %s %s --yes", words.Quote(shown(e.From)), words.Quote(shown(e.To)))
 	}
 	return fmt.Sprintf("erwik page mv %s %s --yes", words.Quote(e.From), words.Quote(e.To))
 }

@@ -173,6 +173,7 @@ type Revision struct {
 	File        bool   // the revision belongs to a file; Page is then its address below "/"
 	FileName    string // its name alone
 	Deleted     bool
+	MovedAway   bool // Deleted, by a rename
 	Erased      bool
 	First       bool // no revision is before it
 	Current     bool

@@ -65,7 +65,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 // filter.
 func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter changeFilter, zone *time.Location) {
 	for _, c := range run {
-		rev := h.Words.Revision(c.Commit)
+		rev := h.listed(c.Commit)
 		day := dayOf(days, rev, zone)
 		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(filterName(c.Author.Name), c.Commit)}.query("")
 		if n := len(day.People); n == 0 || day.People[n-1].URL != own {
@@ -75,6 +75,15 @@ func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter change
 		addChange(by, rev, c.Commit)
 		by.What = h.whatChanged(slices.Concat(by.Items, by.More))
 	}
+}
+
+// listed describes a change for the list. The deletion of a rename is listed only if the reader may not see the new name.
+func (h *Handler) listed(c *storage.Commit) web.Revision {
+	rev := h.Words.Revision(c)
+	if rev.Deleted {
+		rev.MovedAway, _ = h.Wiki.Pages.WasRenamed([]storage.Hash{c.Hash}) // the page's address shows an error
+	}
+	return rev
 }
 
 // whatChanged returns the heading for one author's group of changes, such as "changed 3 pages and 1 file". It
@@ -96,7 +105,7 @@ func (h *Handler) showLongRun(days *[]web.Day, run []storage.Revision, all *runS
 	}
 	var newest web.Revision
 	for i, c := range run {
-		rev := h.Words.Revision(c.Commit)
+		rev := h.listed(c.Commit)
 		rev.Time = web.At(c.Committer.When()) // an import keeps the old dates
 		if addChange(&by, rev, c.Commit); i == 0 {
 			newest = rev

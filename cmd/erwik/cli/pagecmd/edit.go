@@ -108,11 +108,11 @@ func (a app) warnOfMerge(name string, warnings []string) {
 	}
 }
 
-// warnOfMove prints the side effects of a rename: access rules that were copied, and the node's warnings. It also names
+// warnOfMove prints the side effects of a rename: access rules that have followed, and the node's warnings. It also names
 // the pages with an automatic merge that nobody has reviewed, because the rename has cleared their reminder to do so.
 func (a app) warnOfMove(moved api.Moved) {
 	if len(moved.Rules) > 0 {
-		fmt.Fprintf(a.Stderr, "access rules were copied to %s\n", words.List(moved.Rules))
+		fmt.Fprintf(a.Stderr, "access rules have followed to %s\n", words.List(moved.Rules))
 	}
 	a.PrintWarnings(moved.Warnings)
 	for _, name := range moved.Accepted {
