@@ -273,3 +273,6 @@ func (t Topology) pendingFiles() (all []api.Pending) {
 	}
 	return all
 }
+
+// FetchMissing has the node look for missing chunks at once, and not within a minute. It never waits.
+func (n *Node) FetchMissing() { n.files.WakeUp() }

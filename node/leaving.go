@@ -31,6 +31,7 @@ const maxMissingNames = 3
 func (n *Node) openLeaving() error {
 	n.leaving = leave.New(leave.Config{
 		Store: n.store, Blobs: n.blobs, Open: n.member.OpenFastStream, IsSmall: n.lacksRoom, Journals: n.keptJournals,
+		FetchMissing: n.member.FetchMissing,
 		Peers: func() []leave.Peer {
 			return api.Map(peersOf(n.member), func(p blob.Peer) leave.Peer {
 				return leave.Peer{Node: p.Node, Name: n.describedName(p.Node), Near: p.Near}

@@ -136,3 +136,19 @@ func (m *damagedMove) wantAll(logs map[storage.LogID]uint64) {
 		m.t.Errorf("got %v, want an intact store", err)
 	}
 }
+
+func TestDamagedChunkIsFetchedAtOnce(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := &damagedMove{thinMesh: newThinMesh(t), rng: rand.New(rand.NewPCG(1, 1)), saved: map[string]string{}}
+		m.old = m.start(Config{Name: "old"})
+		m.fresh = m.start(Config{Name: "new"}, m.old)
+		m.write()
+		m.awaitYes()
+		m.damage("chunks/??/*")
+		began := time.Now()
+		m.awaitYes()
+		if got := time.Since(began); got > 15*time.Second { // by the clock of the bubble
+			t.Errorf("got a yes after %s, want it within 15 s", got)
+		}
+	})
+}

@@ -50,10 +50,16 @@ func (s *Service) answer(ctx context.Context, from storage.NodeID, q question) (
 		a.Missing, a.Whole, err = listMissing(store, min(q.ListBytes, nearList))
 		return err
 	}
-	if q.asksToRead() {
+	switch {
+	case q.Verify && q.Reading == "":
+		a.Read, err = s.readWithObjects(ctx, from, q, list)
+	case q.asksToRead():
 		a.Read, err = s.read(ctx, from, q, list)
-	} else {
+	default:
 		err = list()
+	}
+	if len(a.Missing) > 0 && q.Verify {
+		s.cfg.FetchMissing()
 	}
 	if err := cmp.Or(checkStore(store), err); err != nil { // anybody may have met damage meanwhile
 		return a, err
@@ -62,6 +68,18 @@ func (s *Service) answer(ctx context.Context, from storage.NodeID, q question) (
 	a.Small = s.cfg.IsSmall()
 	a.Journals, err = s.intactJournals(q.Journals)
 	return a, err
+}
+
+// readWithObjects answers release 0.8.0, which names no objects, and asks elsewhere only whether they are here.
+func (s *Service) readWithObjects(ctx context.Context, from storage.NodeID, q question, list func() error) (_ *progress, err error) {
+	if q.Objects, err = s.cfg.Blobs.Held(); err != nil {
+		return nil, err
+	}
+	read, err := s.read(ctx, from, q, list)
+	if err == nil && len(read.Lacks) > 0 {
+		return nil, errors.New("it has found a damaged object on its disk, and fetches that again")
+	}
+	return read, err
 }
 
 func checkStore(store *storage.Store) error {

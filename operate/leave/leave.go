@@ -57,6 +57,8 @@ type Config struct {
 	Open  rpc.OpenFunc
 	// IsSmall reports whether this node has no room for all files.
 	IsSmall func() bool
+	// FetchMissing has this node fetch the chunks that a reading has found damaged.
+	FetchMissing func()
 	// Journals reads the kept messages on this node's disk.
 	Journals func() ([]Journal, error)
 	// NameOfPath returns the name under which people know a page or file.

@@ -21,7 +21,7 @@ import (
 const (
 	// readTime is how long a question waits for its run. A wiki that is read sooner is read anew for each question.
 	readTime = 5 * time.Second
-	// keepTime is how long a reading waits for the next question, after the last one and after its last run.
+	// keepTime is how long a reading counts after its first run. Questions do not extend that, since a disk goes on failing.
 	keepTime = time.Hour
 )
 
@@ -50,7 +50,7 @@ type reading struct {
 	ctx    context.Context
 	stop   context.CancelFunc
 	turn   chan struct{} // held from the start of a run until its result is used or given up
-	expiry *time.Timer
+	ran    sync.Once     // at the end of the first run
 }
 
 // outcome is the result of a run.
@@ -82,10 +82,10 @@ func (all *readings) read(ctx context.Context, from storage.NodeID, q question, 
 	ended := make(chan outcome) // without a buffer, so that either this question or the run ends the turn
 	isStarted := all.work.Go(func(context.Context) {
 		lacks, err := r.reader.run(r.ctx, q)
+		r.ran.Do(func() { all.dropLater(from, r) })
 		select {
 		case ended <- outcome{lacks, err}:
 		case <-ctx.Done(): // the next question's run meets an error again
-			r.expiry.Reset(keepTime)
 			<-r.turn
 		}
 	})
@@ -113,21 +113,20 @@ func (all *readings) find(from storage.NodeID, name string) (r *reading, isNew b
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if old := all.byNode[from]; old != nil && old.name == name {
-		old.expiry.Reset(keepTime)
 		return old, false
 	} else if old != nil {
 		old.stop()
 	}
 	r = &reading{name: name, reader: all.newReader(), turn: make(chan struct{}, 1)}
 	r.ctx, r.stop = context.WithCancel(all.work.Context())
-	r.expiry = time.AfterFunc(keepTime, func() {
-		if len(r.turn) == 0 { // or else the end of the run sets the timer again
-			all.drop(from, r)
-		}
-	})
-	context.AfterFunc(r.ctx, func() { r.expiry.Stop() })
 	all.byNode[from] = r
 	return r, true
+}
+
+// dropLater ends a reading after keepTime. A question whose run that stops gets an error, and the next begins anew.
+func (all *readings) dropLater(from storage.NodeID, r *reading) {
+	expiry := time.AfterFunc(keepTime, func() { all.drop(from, r) })
+	context.AfterFunc(r.ctx, func() { expiry.Stop() })
 }
 
 func (all *readings) drop(from storage.NodeID, r *reading) {

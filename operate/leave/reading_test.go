@@ -59,6 +59,17 @@ func TestLongReadingGoesOnBetweenQuestions(t *testing.T) {
 	})
 }
 
+func TestQuestionsDoNotKeepAReading(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ask := askReadings(t, slowReader{takes: 2 * readTime})
+		ask("a", progress{Left: 7}, 1)
+		task.Sleep(t.Context(), keepTime*2/3)
+		ask("a", progress{Done: true}, 1)
+		task.Sleep(t.Context(), keepTime*2/3)
+		ask("a", progress{Left: 7}, 2)
+	})
+}
+
 func TestShortReadingIsRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ask := askReadings(t, slowReader{takes: readTime / 2})

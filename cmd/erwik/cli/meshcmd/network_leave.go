@@ -37,8 +37,9 @@ func (a app) networkSafeToRemove() *cobra.Command {
 messages and volumes. Synced folders must be in the wiki, and mail and webhooks delivered.
 Run it at the node that is to leave, while that runs.
 
-The exit status is 0 only if other nodes have just read an intact copy of all of it. In a large
-wiki that goes on after a no; --wait shows its progress. What is damaged there is copied again.
+The exit status is 0 only if other nodes have read an intact copy of all of it. In a large wiki
+that goes on after a no, and counts for an hour; --wait shows its progress. What is damaged
+there is copied again.
 A backup does not count, nor does a node that is away, nor a small one for files.
 A yes names the nodes that it relies on, and does not cover later saves: stop the writers first.`,
 		RunE: func(c *cobra.Command, _ []string) error {
