@@ -149,7 +149,8 @@ func TestNewNameTellsWhatItRedirects(t *testing.T) {
 	o.hana.enter("HR/Secret", text)
 	const notice = `another page or file in: <a href="/Shop/Offers">Shop/Offers</a></p>`
 	o.hana.want(200, "GET", o.hana.sendUploadForm(303, "path", "b.png").Header().Get("Location"), "", notice)
-	for name, want := range map[string]string{"Prices": "Shop/Offers", "-/files/a.png": "Shop/Offers", "Wanted": "", "Far/Prices": ""} {
+	for _, step := range [][2]string{{"Prices", "Shop/Offers"}, {"-/files/a.png", "Shop/Offers"}, {"Wanted", ""}, {"Far/Prices", ""}} {
+		name, want := step[0], step[1]
 		if told := o.hana.enter(name, "text"); strings.Join(told.Pages, " ") != want || told.Incomplete {
 			t.Errorf("%s redirects %v, want %q", name, told, want)
 		}

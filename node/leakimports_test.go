@@ -36,12 +36,13 @@ var (
 
 // leakSource is a source with one page, which has a word in its text, in a picture and in an attached file.
 type leakSource struct {
-	name  string
-	files map[string]string
-	top   string // the file to import, or "" for the folder
-	page  string // "" is Pay
-	isGit bool
-	want  []string // the names of its files in the wiki
+	name   string
+	files  map[string]string
+	top    string // the file to import, or "" for the folder
+	page   string // "" is Pay
+	isGit  bool
+	want   []string // the names of its files in the wiki
+	shared string   // the file that an open page uses too, or ""
 }
 
 func confluencePage(title, body, attachments string) string {
@@ -82,7 +83,7 @@ func leakSources() []leakSource {
 			"open.html":     `<title>Open</title><p>Hello <img src="both.gif">`,
 			"data/list.csv": leakList, "both.gif": leakPicture,
 		},
-		want: []string{"Pay/" + leakPictureName, "Pay/list.csv", "both.gif"},
+		want: []string{"Pay/" + leakPictureName, "Pay/list.csv", "both.gif"}, shared: "both.gif",
 	}, {
 		name: "Confluence",
 		files: map[string]string{
@@ -211,10 +212,11 @@ func checkImportsLeakNoWord(t *testing.T) {
 				if when != "before" {
 					warnings = decoded[api.Rule](t, operator.want(200, "PUT", "access/rules", rule)).Warnings
 				}
+				isUnexpected := func(w string) bool { return !strings.HasSuffix(w, ": "+into+"/"+source.shared) }
 				if when != "after" {
 					operator.wantFiles(into, source.want...)
-				} else if got := operator.namesIn("files", into); len(got) != len(source.want) || len(warnings) > 0 {
-					t.Errorf("got the files %q and the warnings %q, want %d below the page, and none", got, warnings, len(source.want))
+				} else if got := operator.namesIn("files", into); len(got) != len(source.want) || slices.ContainsFunc(warnings, isUnexpected) {
+					t.Errorf("got the files %q and the warnings %q, want %d below the page, and none but about %q", got, warnings, len(source.want), source.shared)
 				}
 				checkImported(operator, into, name, strings.Join(warnings, "\n"))
 				if again := runImport(t, operator.remote(), path, into); again.Done+again.Files > 0 {

@@ -11,8 +11,8 @@ import (
 
 func TestPagesWithSeveralNames(t *testing.T) {
 	for script, want := range map[string]string{
-		"1 mv A B; 2 mv A C; meet":           "[{A [B C]}]",
-		"1 mv A B; 2 mv A C; meet; 1 mv C D": "[{A [B D]}]",
+		"1 mv A B; 2 mv A C; meet":           "[{A [B C] []}]",
+		"1 mv A B; 2 mv A C; meet; 1 mv C D": "[{A [B D] []}]",
 		"1 mv A B; 2 mv A C; meet; 1 rm C":   "[]",
 		"1 mv A B; 2 mv A B; meet":           "[]",
 		"1 mv A B; 2 rm A; meet":             "[]",
