@@ -128,14 +128,14 @@ func (s *Shared) LogProblem(r *http.Request, p *Problem, err error) {
 
 // nameBackups adds the scheduled backups on the same disk to a refusal for want of room. Few would think of them.
 func (s *Shared) nameBackups(err error) error {
-	if !errors.Is(err, storage.ErrDiskFull) || s.features.BackupsOnDisk == nil {
+	refusal := RouteErrorOf(err)
+	if refusal.Code != "disk_full" || s.features.BackupsOnDisk == nil {
 		return err
 	}
 	count, bytes := s.features.BackupsOnDisk()
 	if count == 0 {
 		return err
 	}
-	refusal := RouteErrorOf(err)
 	refusal.Next = i18n.Format("scheduled backups (%d) take %s of that disk; ask the operator to move the older ones away, or to lower --backup-keep",
 		count, words.Size(uint64(bytes)))
 	return &refusal
