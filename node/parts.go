@@ -74,7 +74,9 @@ func (n *Node) parts() []part {
 				inDirectory("a repair has taken what was intact", "damaged"),
 				inDatabase(ofThisNode, "storage/", nameState, restoredState),
 			},
-			forget: n.store.Purge,
+			check:    func(context.Context) { n.store.MendKey() },
+			findings: func() []api.Finding { return doctor.KeyFindings(n.store.KeyCheck()) },
+			forget:   n.store.Purge,
 		}, {
 			name: "mesh",
 			stores: []stored{

@@ -10,7 +10,6 @@ import (
 	"io"
 	"maps"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -212,12 +211,11 @@ func (s *Store) beginBackup(w io.Writer, about description) (*archive.Writer, er
 	if err := out.Add(aboutEntry, text); err != nil {
 		return nil, err
 	}
-	for _, name := range []string{datadir.KeyName, datadir.OperatorKeyName} {
-		if err := s.backupFile(out, name); err != nil {
-			return nil, err
-		}
+	// The key comes from memory, because its file may have been damaged since the start.
+	if err := out.Add(datadir.KeyName, datadir.KeyFile(s.key)); err != nil {
+		return nil, err
 	}
-	return out, nil
+	return out, s.backupOperatorKey(out)
 }
 
 // lastName returns the name of this node. If Open got none, it is that of one of the last saves.
@@ -234,16 +232,17 @@ func (s *Store) lastName() (string, error) {
 	return s.cfg.Name, err
 }
 
-// backupFile adds a small file of the data directory, if it exists.
-func (s *Store) backupFile(out *archive.Writer, name string) error {
-	content, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, name))
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
+// backupOperatorKey adds the operator key, unless its file is missing or damaged: a restored node makes a new one, but
+// would not start with a damaged one. It does not come from memory, because deleting the file is how it is replaced.
+func (s *Store) backupOperatorKey(out *archive.Writer) error {
+	content, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, datadir.OperatorKeyName))
+	if err != nil && !isDamage(err) {
 		return err
 	}
-	return out.Add(name, content)
+	if _, ok := datadir.ParseOperatorKey(content); !ok || err != nil {
+		return nil
+	}
+	return out.Add(datadir.OperatorKeyName, content)
 }
 
 // backupDatabase adds all keys, and returns the chunks that the commits name, each with the arrival of one.

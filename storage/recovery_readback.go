@@ -50,6 +50,9 @@ func (r *ReadBack) Run(ctx context.Context) error {
 	}
 	defer db.endCall()
 	defer r.left.Store(0)
+	if err := r.scrub.key.mend(); err != nil { // without its key, the node would not start again
+		return err
+	}
 	upTo := r.scrub.lastArrival()
 	if err := r.scrub.flush(); err != nil { // the write-ahead log is never read while the database is open
 		return err

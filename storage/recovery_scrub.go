@@ -118,6 +118,7 @@ type scrubber struct {
 	files       *fileStore
 	erased      *erasedState // only read
 	pool        *membersCopy
+	key         *keyKeeper
 	log         *slog.Logger
 	rest        func(context.Context, time.Duration) // see [Config].ScrubRest
 	lastArrival func() uint64                        // of the newest durable commit
@@ -270,9 +271,11 @@ func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	return false
 }
 
-// begin starts a round of the scrub with Pebble's manifest, and counts damage in p. Unless the disk is full, it first
-// flushes recent commits to tables, so that the round reads them from the disk instead of from memory.
+// begin starts a round of the scrub with the node's key and Pebble's manifest, and counts damage of the latter in p.
+// Unless the disk is full, it flushes recent commits to tables, so that the round reads them from the disk instead of
+// from memory.
 func (sc *scrubber) begin(p *scrubPosition) {
+	sc.key.mend() // it keeps its own result
 	if err := sc.flush(); err != nil && !errors.Is(err, ErrDiskFull) {
 		sc.log.Warn("flush before scrub", "err", err)
 	}

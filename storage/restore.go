@@ -234,8 +234,14 @@ func (r *restorer) takeChunk(name string, content []byte) error {
 	return err
 }
 
+var errKeyInBackup = errors.New("the node's key in this backup is damaged. Take an earlier backup, " +
+	"or restore this one with --as-new, which makes a new key")
+
 // finish makes everything durable. Writing the file "format" ends the restore.
 func (r *restorer) finish(about description) error {
+	if _, ok := datadir.ParseKey(r.keys[datadir.KeyName]); !ok && !r.AsNew {
+		return errKeyInBackup
+	}
 	dir := r.dir.path
 	err := errors.Join(r.db.wrapError(r.db.Flush()), r.db.Close())
 	r.db = nil

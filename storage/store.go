@@ -182,6 +182,7 @@ func (s *Store) assemble(chunks *chunk.Dir) {
 	pool := &membersCopy{dir: s.dir, db: s.db, write: write, members: s.members, log: s.log}
 	scrub := &scrubber{
 		dir: s.dir, db: s.db, write: write, files: s.files, erased: &s.erased, pool: pool, log: s.log,
+		key:  &keyKeeper{dir: s.dir, key: s.key, log: s.log},
 		rest: s.cfg.ScrubRest, lastArrival: func() uint64 { return s.Stats().Arrival },
 	}
 	s.recovery = &recoverer{
@@ -280,6 +281,7 @@ func (s *Store) Close() error {
 	s.pub.stop()
 	s.db.damage.callbacks.Wait()
 	s.recovery.pool.save()
+	s.recovery.scrub.key.mend() // the last chance; it logs a failure
 	return errors.Join(s.db.Close(), s.recovery.losses.close(), s.lock.Close())
 }
 

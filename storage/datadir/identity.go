@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 // NewestFormat is the format to which opening raises a data directory.
@@ -90,8 +92,8 @@ func IsRestricted(fs vfs.FS, dir string) bool {
 
 // lostKeyAdvice keeps the saves that are newer than the backup.
 const lostKeyAdvice = "With a backup of this node, run  erwik restore BACKUP --data NEW  and copy node.key from NEW, then delete NEW. " +
-	"Do not start NEW, which lacks the later saves. Without a backup, let a new data directory join another node. " +
-	"See  erwik help troubleshooting.md#mend-a-damaged-node"
+	"Do not start NEW, which lacks the later saves. Without such a backup, the wiki can go on with a new key, " +
+	"by way of restore --as-new. Keep this directory, and see  erwik help troubleshooting.md#the-nodes-key-is-missing"
 
 // LoadKey reads the key of the node, or makes one if fresh is set. The lines of the
 // file are a header, the seed in hex, and 8 bytes of the seed's SHA-256.
@@ -117,15 +119,58 @@ func LoadKey(fs vfs.FS, dir string, fresh bool, random io.Reader) (ed25519.Priva
 	if err != nil {
 		return nil, err
 	}
-	lines := strings.Split(string(b), "\n")
-	if len(lines) == 4 {
-		seed, err := hex.DecodeString(lines[1])
-		if err == nil && len(seed) == ed25519.SeedSize && string(keyFile(seed)) == string(b) {
-			return ed25519.NewKeyFromSeed(seed), nil
-		}
+	if key, ok := ParseKey(b); ok {
+		return key, nil
 	}
 	return nil, fmt.Errorf("%w: %s does not hold a node key with a matching checksum. %s", ErrCorrupt, path, lostKeyAdvice)
 }
+
+// ParseKey returns the key in the content of KeyName, or false if that is damaged.
+func ParseKey(content []byte) (key ed25519.PrivateKey, ok bool) {
+	lines := strings.Split(string(content), "\n")
+	if len(lines) != 4 {
+		return nil, false
+	}
+	seed, err := hex.DecodeString(lines[1])
+	if err != nil || len(seed) != ed25519.SeedSize || string(keyFile(seed)) != string(content) {
+		return nil, false
+	}
+	return ed25519.NewKeyFromSeed(seed), true
+}
+
+// MendKey writes key to the file KeyName if that is damaged, unreadable or missing, and reports whether it has. It
+// fails if dir is no longer the directory of this key.
+func MendKey(fs vfs.FS, dir string, key ed25519.PrivateKey) (mended bool, err error) {
+	path := filepath.Join(dir, KeyName)
+	uncache(fs, path)
+	content, readErr := ReadFile(fs, path)
+	stored, isIntact := ParseKey(content)
+	switch {
+	case isIntact && !stored.Equal(key): // no damage does that, and it may be the only copy
+		return false, fmt.Errorf("%s holds the key of another node", path)
+	case isIntact && readErr == nil:
+		return false, nil
+	}
+	// A key in an emptied directory would begin a new wiki in the name of this node.
+	if _, err := fs.Stat(filepath.Join(dir, FormatName)); err != nil && errors.Is(readErr, os.ErrNotExist) {
+		return false, fmt.Errorf("%s is missing, as are other files of the data directory", path)
+	}
+	if err := WriteSecret(fs, dir, KeyName, KeyFile(key)); err != nil {
+		return false, fmt.Errorf("%s is damaged or missing: %w", path, err)
+	}
+	return true, nil
+}
+
+// uncache makes the next read of a file come from the disk, as far as the system allows. That read reports any error.
+func uncache(fs vfs.FS, path string) {
+	if file, err := fs.Open(path); err == nil {
+		filesys.Uncache(file.Fd())
+		file.Close()
+	}
+}
+
+// KeyFile returns the content of KeyName for a key.
+func KeyFile(key ed25519.PrivateKey) []byte { return keyFile(key.Seed()) }
 
 func keyFile(seed []byte) []byte {
 	sum := sha256.Sum256(seed)

@@ -31,11 +31,17 @@ func ReadOperatorKey(dir string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read operator key: %w", err)
 	}
-	key := strings.TrimSpace(string(text))
-	if len(key) < 32 || strings.ContainsFunc(key, isUnsendable) {
+	key, ok := ParseOperatorKey(text)
+	if !ok {
 		return "", fmt.Errorf("operator key %s: damaged; delete the file, and the node creates a new one", path)
 	}
 	return key, nil
+}
+
+// ParseOperatorKey returns the key in the content of OperatorKeyName, or false if no node would start with it.
+func ParseOperatorKey(content []byte) (key string, ok bool) {
+	key = strings.TrimSpace(string(content))
+	return key, len(key) >= 32 && !strings.ContainsFunc(key, isUnsendable)
 }
 
 // isUnsendable reports whether HTTP allows a character in no header.
