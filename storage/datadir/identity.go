@@ -63,6 +63,12 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
 }
 
+// Exists reports whether the file FormatName shows that dir is a data directory.
+func Exists(dir string) bool {
+	fresh, err := CheckFormat(vfs.Default, dir)
+	return err == nil && !fresh
+}
+
 // FormatLine returns the line of FormatName that names a format.
 func FormatLine(number int) string { return fmt.Sprintf("erwik data directory, format %d\n", number) }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/node"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -109,7 +110,9 @@ type stopped struct {
 // openStopped opens the data directory of a stopped node, and returns the stream of its backup. The directory stays
 // locked until the stream is closed. If a node is running there, the error matches [storage.ErrLocked].
 func openStopped(ctx context.Context, data string, options server.BackupOptions) (io.ReadCloser, error) {
-	if _, err := storage.ReadNodeID(data); err != nil {
+	// Open must not make a new node. But in a data directory with a bad key it finds out whether the node runs, and so
+	// still has the key.
+	if _, err := storage.ReadNodeID(data); err != nil && !datadir.Exists(data) {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
 	store, err := storage.Open(storage.Config{Dir: data})
