@@ -206,7 +206,7 @@ func (n *Node) messagesPart() part {
 		},
 		findings: func() []api.Finding { return broker.Unattended(dir) },
 		backup: func(_ context.Context, b *backupPlan) error {
-			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
+			return broker.Supplement(&b.Supplement, n.store, n.broker, dir, b.messages)
 		},
 	}
 	if n.broker != nil {

@@ -56,8 +56,8 @@ func Unattended(dir string) []api.Finding {
 func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
 
 // Supplement adds the kept messages in a folder to a backup if they are wanted, and says which it lacks.
-// The broker need not run.
-func Supplement(to *storage.Supplement, store *storage.Store, dir string, wanted bool) error {
+// running is the broker that uses the folder, or nil.
+func Supplement(to *storage.Supplement, store *storage.Store, running *Broker, dir string, wanted bool) error {
 	patterns, err := keptPatterns(store)
 	if err != nil {
 		return err
@@ -67,12 +67,12 @@ func Supplement(to *storage.Supplement, store *storage.Store, dir string, wanted
 		lack(to, distinct(append(held, patterns...)), "kept messages are included only with --messages or --backup-messages")
 		return err
 	}
-	journals, err := retain.Journals(dir)
+	journals, err := audit(running, dir, store.Node())
 	if err != nil {
 		return err
 	}
 	intact := storage.BackupItem{Kind: "kept message"}
-	damaged := storage.BackupItem{Kind: "kept message", Why: "damaged on this node's disk"}
+	damaged := storage.BackupItem{Kind: "kept message", Why: "damaged or missing on this node's disk"}
 	for _, j := range journals {
 		to.Messages = append(to.Messages, j.Files...)
 		if j.Pattern == "" { // nothing can read it
@@ -93,6 +93,14 @@ func Supplement(to *storage.Supplement, store *storage.Store, dir string, wanted
 		lack(to, patterns, why)
 	}
 	return err
+}
+
+// audit asks a running broker, because it knows of later messages than the index on the disk.
+func audit(running *Broker, dir string, self storage.NodeID) ([]retain.Journal, error) {
+	if running != nil {
+		return running.kept.Audit()
+	}
+	return retain.Audit(dir, self)
 }
 
 func count(item *storage.BackupItem, pattern string, messages uint64) {

@@ -2,6 +2,8 @@ package broker
 
 import (
 	"fmt"
+	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -153,8 +155,8 @@ func TestKeptMessagesOutliveARestart(t *testing.T) {
 		t.Errorf("without a broker: %s", got)
 	}
 	var with, without storage.Supplement
-	must(t, Supplement(&with, n.store, n.cfg.Dir, true))
-	must(t, Supplement(&without, n.store, n.cfg.Dir, false))
+	must(t, Supplement(&with, n.store, nil, n.cfg.Dir, true))
+	must(t, Supplement(&without, n.store, nil, n.cfg.Dir, false))
 	if len(with.Holds) != 1 || with.Holds[0].Count != 2 || len(with.Lacks) != 0 || len(without.Lacks) != 1 {
 		t.Errorf("backups: %+v and %+v", with, without)
 	}
@@ -164,6 +166,20 @@ func TestKeptMessagesOutliveARestart(t *testing.T) {
 	rest.want("two", "live")
 	n.send("log.a", "three")
 	rest.want("three")
+}
+
+func TestBackupNamesTheSubjectOfAVanishedFile(t *testing.T) {
+	n := startNode(t, nil)
+	n.api.Do("PUT", "retention/log.>", "{}").Want(t, 200, "")
+	n.api.Do("POST", "topics/log.a", "one").Want(t, 200, "")
+	must(t, n.stop())
+	must(t, os.RemoveAll(n.cfg.Dir))
+	var got storage.Supplement
+	must(t, Supplement(&got, n.store, nil, n.cfg.Dir, true))
+	want := []storage.BackupItem{{Kind: "kept message", Count: 1, Names: []string{"log.>"}, Why: "damaged or missing on this node's disk"}}
+	if !reflect.DeepEqual(got.Lacks, want) {
+		t.Errorf("got %+v, want %+v", got.Lacks, want)
+	}
 }
 
 func TestTwoBrokersPartAndMeetAgain(t *testing.T) {

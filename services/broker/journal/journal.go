@@ -287,6 +287,17 @@ func (j *Journal) Stats() Stats {
 	return stats
 }
 
+// First returns the number of the oldest entry that has not expired, whether or not it can be read. If there is none,
+// it is that of the next one.
+func (j *Journal) First() uint64 {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if len(j.segments) == 0 {
+		return j.synced + 1
+	}
+	return j.segments[0].first
+}
+
 // Close syncs the journal, and refuses further entries.
 func (j *Journal) Close() error {
 	err := j.Sync()

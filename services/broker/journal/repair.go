@@ -166,6 +166,7 @@ type Census struct {
 	Files   []string // their names
 	Entries uint64   // that are intact
 	Damaged uint64   // at least
+	First   uint64   // the number with which the first file should begin, or 0
 	Last    uint64   // the number of the last entry, or 0
 }
 
@@ -184,6 +185,7 @@ func Count(dir string) (c Census, err error) {
 		}
 		data, found := j.inspect(s, last)
 		c.Files = append(c.Files, filepath.Base(j.path(s.first)))
+		c.First = j.segments[0].first
 		c.Entries += found.entries
 		c.Last = max(c.Last, found.last)
 		for _, gap := range found.gaps {

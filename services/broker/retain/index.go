@@ -64,15 +64,19 @@ func (x *index) read(path string) error {
 	return json.Unmarshal(line, &x.entries)
 }
 
+// unexpired returns the entries whose messages may still be kept.
+func (x *index) unexpired() []indexEntry {
+	return slices.DeleteFunc(slices.Clone(x.entries), func(e indexEntry) bool {
+		return !validID(e.ID) || time.Since(x.written)-indexEvery > e.Age
+	})
+}
+
 // expectOrigins turns each origin that has vanished into a gap, which is repaired or reported like all damage.
 func (s *Store) expectOrigins() {
 	if err := s.index.read(s.cfg.Dir + IndexSuffix); err != nil {
 		s.cfg.Logger.Warn("it is not known whether kept messages have vanished", "err", err)
 	}
-	for _, e := range s.index.entries {
-		if !validID(e.ID) || time.Since(s.index.written)-indexEvery > e.Age {
-			continue
-		}
+	for _, e := range s.index.unexpired() {
 		lost, err := journal.Expect(s.path(e.ID, ""), e.First, e.Last)
 		if lost && err == nil {
 			s.cfg.Logger.Warn("kept messages have vanished; other nodes are asked for a copy", "origin", e.ID, "subject", e.Pattern)
