@@ -12,8 +12,6 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -32,6 +30,7 @@ import (
 //	chunks/<64 hex>  the chunks that these commits need and that this node has
 //	blobs/..., topics/..., volumes/...  see backupfiles.go
 //	database/unread.<n>    empty; n more files than "about" says have turned out incomplete
+//	database/incomplete.<arrival>  empty; one of the first incomplete files, see backupincomplete.go
 //
 // It does not depend on the files of Pebble. It leaves out everything that a start makes
 // again, and what must not exist twice: votes about main, and join tokens.
@@ -46,7 +45,6 @@ const (
 	// From extendedBackup on, the format of the data directory is one below that of its backup.
 	extendedBackup = 5
 
-	unreadEntry  = "database/unread."
 	aboutEntry   = "about"
 	databasePart = "database/"
 	chunkPart    = "chunks/"
@@ -66,6 +64,8 @@ type Backup struct {
 	// Unfetched counts those of Incomplete that are files of other nodes, which this node has chosen not to hold.
 	Unfetched int `json:"unfetched,omitempty"`
 	Members   int `json:"members"` // of the mesh, this node included
+	// IncompleteFiles names some of the files in Incomplete, apart from Unfetched. It is known only at the end of a backup.
+	IncompleteFiles []string `json:"incomplete_files,omitempty"`
 	// Inventory is nil if the backup is too old to have one.
 	Inventory *Inventory `json:"inventory,omitempty"`
 }
@@ -129,11 +129,12 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	if err != nil {
 		return err
 	}
+	var unfetched map[uint64]bool
 	if extra.DeclinesFiles {
-		if about.Unfetched, err = s.countFilesOfOthers(counted); err != nil {
+		if unfetched, err = s.filesOfOthers(counted); err != nil {
 			return err
 		}
-		about.Unfetched = min(about.Unfetched, about.Incomplete-extra.unexpected()) // the list is newer than the count
+		about.Unfetched = min(len(unfetched), about.Incomplete-extra.unexpected()) // the list is newer than the count
 	}
 	out, err := s.beginBackup(w, about)
 	if err != nil {
@@ -143,7 +144,11 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	if err != nil {
 		return err
 	}
-	if err := s.backupChunks(ctx, out, chunks, counted); err != nil {
+	unread, err := s.backupChunks(ctx, out, chunks)
+	if err != nil {
+		return err
+	}
+	if err := noteIncomplete(out, unread, counted, unfetched); err != nil {
 		return err
 	}
 	if err := s.backupSupplement(ctx, out, extra); err != nil {
@@ -152,9 +157,10 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	return out.Close()
 }
 
-// countFilesOfOthers counts the commits that lack some chunks, except files that were saved at this node: it has held
-// those, and lost them.
-func (s *Store) countFilesOfOthers(missing []MissingChunk) (count int, err error) {
+// filesOfOthers returns the arrivals of the commits that lack some chunks, except files that were saved at this node:
+// it has held those, and lost them.
+func (s *Store) filesOfOthers(missing []MissingChunk) (map[uint64]bool, error) {
+	others := map[uint64]bool{}
 	seen := map[uint64]bool{}
 	for _, m := range missing {
 		if seen[m.Arrival] {
@@ -163,14 +169,14 @@ func (s *Store) countFilesOfOthers(missing []MissingChunk) (count int, err error
 		seen[m.Arrival] = true
 		found, err := s.Recent(m.Arrival+1, 1)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		isOwn := len(found) == 1 && found[0].Arrival == m.Arrival && found[0].Log.Node == s.self
 		if !isOwn {
-			count++
+			others[m.Arrival] = true
 		}
 	}
-	return count, nil
+	return others, nil
 }
 
 // describe completes a description with the data of other packages, and returns that.
@@ -315,13 +321,13 @@ func eachPair(part []byte, fn func(key, value []byte) error) error {
 }
 
 // backupChunks adds the chunks that are here. The others are missing in the restored node,
-// too, and neighbors send them. It notes those that the description has not counted.
-func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks map[ChunkID]uint64, counted []MissingChunk) error {
-	unread := map[uint64]bool{} // arrivals
+// too, and neighbors send them. It returns the arrivals of their files.
+func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks map[ChunkID]uint64) (map[uint64]bool, error) {
+	unread := map[uint64]bool{}
 	buffer := make([]byte, MaxChunk)
 	for _, id := range slices.SortedFunc(maps.Keys(chunks), func(a, b ChunkID) int { return bytes.Compare(a[:], b[:]) }) {
 		if err := ctx.Err(); err != nil {
-			return err
+			return nil, err
 		}
 		c, err := s.files.chunks.Read(id)
 		if errors.Is(err, ErrNotFound) {
@@ -329,7 +335,7 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 			continue
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 		content := buffer[:c.Size]
 		_, err = c.ReadAt(content, 0)
@@ -337,19 +343,13 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 			err = nil
 		}
 		if err = errors.Join(err, c.Close()); err != nil {
-			return fmt.Errorf("read chunk %s: %w", id, err)
+			return nil, fmt.Errorf("read chunk %s: %w", id, err)
 		}
 		if err := out.Add(chunkPart+id.String(), content); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	for _, m := range counted {
-		delete(unread, m.Arrival)
-	}
-	if len(unread) == 0 {
-		return nil
-	}
-	return out.Add(unreadEntry+strconv.Itoa(len(unread)), nil) // it reads as a part of the database without keys
+	return unread, nil
 }
 
 // CheckBackup reads a backup to its end. It returns [archive.ErrDamaged] if the backup was
@@ -382,14 +382,14 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	}
 	defer in.Close()
 	about, err = readDescription(in)
+	paths := filePaths{}
 	for err == nil {
 		name, content, nextErr := in.Next()
 		if err = nextErr; err == nil {
 			err = fn(name, content)
 		}
-		if count, found := strings.CutPrefix(name, unreadEntry); found && err == nil {
-			unread, _ := strconv.Atoi(count)
-			about.Incomplete += unread
+		if err == nil {
+			err = paths.take(&about.Backup, name, content)
 		}
 	}
 	if errors.Is(err, io.EOF) {

@@ -8,6 +8,9 @@ type Inventory struct {
 	Lacks []BackupItem `json:"lacks"`
 }
 
+// MaxItemNames is the length at which the names of a [BackupItem] may be cut off.
+const MaxItemNames = 100
+
 // BackupItem is some data of one kind.
 type BackupItem struct {
 	Kind  string   `json:"kind"` // such as "object"

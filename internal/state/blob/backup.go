@@ -8,9 +8,6 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// maxNamed bounds the names of one kind in the inventory of a backup.
-const maxNamed = 100
-
 // Supplement adds the pinned blobs to a backup, after fetching those that it can, and says which it lacks.
 // earlier are the pins from before the moment of the backup, some of which may have ended since.
 func (s *Store) Supplement(ctx context.Context, to *storage.Supplement, earlier []Pin, why string) error {
@@ -35,7 +32,7 @@ func (s *Store) Supplement(ctx context.Context, to *storage.Supplement, earlier 
 			to.Holds = append(to.Holds, storage.BackupItem{Kind: kind, Count: whole})
 		}
 		if names := slices.Sorted(maps.Keys(lacks[kind])); len(names) > 0 {
-			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: kind, Count: len(names), Names: names[:min(len(names), maxNamed)], Why: why})
+			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: kind, Count: len(names), Names: names[:min(len(names), storage.MaxItemNames)], Why: why})
 		}
 	}
 	return nil

@@ -63,8 +63,7 @@ func lacks(b storage.Backup) (sentences []string) {
 			if !item.Expected {
 				files -= item.Count
 			}
-			names := words.ListOf(item.Names, item.Count)
-			sentences = append(sentences, fmt.Sprintf("the backup lacks %s (%s): %s", words.Count(item.Count, item.Kind), names, item.Why))
+			sentences = append(sentences, fmt.Sprintf("the backup lacks %s (%s): %s", words.Count(item.Count, item.Kind), namesOf(item), item.Why))
 		}
 	}
 	if b.Unfetched > 0 {
@@ -72,7 +71,26 @@ func lacks(b storage.Backup) (sentences []string) {
 	}
 	if files > 0 {
 		sentences = append(sentences, words.Count(files, "file")+
-			" incomplete in the backup, because their content is missing at this node, or damaged")
+			" incomplete in the backup, because their content is missing at this node, or damaged"+someOf(b.IncompleteFiles, files))
 	}
 	return sentences
+}
+
+// namesOf lists the names of an item. Unless their list is full, they cover all of it, as a subject does its messages.
+func namesOf(item storage.BackupItem) string {
+	if len(item.Names) < storage.MaxItemNames {
+		return words.List(item.Names)
+	}
+	return words.ListOf(item.Names, item.Count)
+}
+
+// someOf ends a sentence about total files with the names that are known. A backup of release 0.8.0 has none.
+func someOf(names []string, total int) string {
+	switch {
+	case len(names) == 0:
+		return ""
+	case len(names) < total: // there are more, or they are revisions of the same files
+		return "; among them: " + words.List(names)
+	}
+	return ": " + words.List(names)
 }
