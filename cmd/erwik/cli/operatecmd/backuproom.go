@@ -35,7 +35,7 @@ func (w *roomWatch) Read(b []byte) (int, error) {
 	}
 	if disk := w.disk(); !diskspace.FitsFurther(disk, w.written, int64(n)) {
 		return 0, fmt.Errorf("it would take the room that saves need: after %s of it, %s are free, and a node on this disk refuses saves below %s\n"+
-			"  Nothing was kept. Write it to another disk, or to standard output with  erwik backup -",
+			"  Nothing was kept. Write it to another disk, or pipe  erwik backup -  to another machine; a redirect to this disk would fill it",
 			words.Size(uint64(w.written)), words.Size(disk.Free), words.Size(disk.Reserve))
 	}
 	w.written += int64(n)

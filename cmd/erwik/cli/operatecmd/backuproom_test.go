@@ -3,6 +3,7 @@ package operatecmd
 import (
 	"bytes"
 	"io"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/storage"
@@ -27,6 +28,9 @@ func TestBackupStopsBeforeItTakesTheRoomOfSaves(t *testing.T) {
 		copied, err := io.Copy(struct{ io.Writer }{&file}, watch) // in steps, as to a file
 		if (err == nil) != c.fits || c.fits && uint64(copied) != c.size {
 			t.Errorf("%s: got %d of %d bytes and %v, want it to fit: %t", name, copied, c.size, err, c.fits)
+		}
+		if want := "to another machine"; err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %q, want the advice %q", name, err, want)
 		}
 		if free := disk().Free; !c.fits && free < 32*mib {
 			t.Errorf("%s: it stops only at %d free bytes, want at least %d", name, free, 32*mib)
