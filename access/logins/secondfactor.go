@@ -30,7 +30,10 @@ var (
 		"this code has been used")
 	errVoidFactor = api.Refuse(http.StatusForbidden, "bad_code", "ask an admin to reset it",
 		"your second factor was set up on a node that is now banned")
-	errNoFactor = api.Refuse(http.StatusConflict, "no_factor", "check the name", "this account has no second factor")
+	errNoFactor = api.Refuse(http.StatusConflict, "no_factor", "reload the page", "this account has no second factor")
+	// errNothingToReset is for an admin, whose user is probably locked out for another reason.
+	errNothingToReset = api.Refuse(http.StatusConflict, "no_factor", "if the password is lost, make a new link with erwik user invite NAME",
+		"this account has no second factor")
 )
 
 func needsFactor(s *directory.State, user string) bool {
@@ -221,7 +224,7 @@ func (svc *Service) ResetFactor(ctx context.Context, by authz.Identity, name str
 			return err
 		}
 		if !s.Factor(id).Enrolled() {
-			return errNoFactor
+			return errNothingToReset
 		}
 		if err := svc.dir.RevokeTokens(ctx, s, by, id); err != nil {
 			return err

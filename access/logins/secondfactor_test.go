@@ -1,6 +1,7 @@
 package logins_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -154,6 +155,15 @@ func TestChangingTheFactorNeedsBoth(t *testing.T) {
 	session := Got(a.Logins.RemoveFactor(ctx, ann, logins.Client{}, GoodPassword, renewed[0]))
 	if a.Browser(session).Name != "ann" || a.Browser(phone.session).User != "" {
 		t.Error("only the new login should be left")
+	}
+}
+
+func TestResetWithoutAFactorPointsToThePassword(t *testing.T) {
+	a, _, _ := withAnn(t)
+	err := a.Logins.ResetFactor(t.Context(), ByOperator, "ann")
+	const want = "if the password is lost, make a new link with erwik user invite NAME"
+	if got, ok := errors.AsType[*api.Error](err); !ok || got.Next.String() != want {
+		t.Errorf("got %#v, want the advice %q", err, want)
 	}
 }
 
