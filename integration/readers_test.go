@@ -53,7 +53,7 @@ func TestPushKeepsReaders(t *testing.T) {
 	script("New/c starts without a history", "mkdir New Old; git mv HR/a.md New/c.md; git mv Pub/b.md Old/b.md"+push)
 	n.AwaitStatus(200, "/New/c", "")
 	n.AwaitStatus(404, "/HR/a", hana) // no redirect
-	script("Access rules follow their folders to: People", reset+"git mv HR People"+push)
+	script("Access rules follow their pages and folders to: People", reset+"git mv HR People"+push)
 	n.AwaitStatus(200, "/People/Plan", hana)
 	n.AwaitStatus(404, "/People/Plan", "")
 	log := exec.Command(harness.Binary(), "page", "log", "People/Plan", "--node", "http://"+n.Address)

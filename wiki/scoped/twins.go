@@ -21,7 +21,9 @@ func (p *Plan) CheckCapitals(names ...string) error {
 	if p.book == nil || len(names) == 0 {
 		return nil
 	}
-	whole, err := p.readers.rules.Rulebook(authz.Principal{})
+	readsAll := p.readers.by // and keeps its grants: a damaged node tells its rules only to the operator
+	readsAll.Reads = nil
+	whole, err := p.readers.rules.Rulebook(readsAll)
 	if err != nil {
 		return err
 	}
