@@ -142,7 +142,8 @@ func wantStored(n *harness.Node, want storedMesh) {
 	})
 	var exported struct{ Pages, Files int }
 	out := n.Command("export", t.TempDir(), "--json", "--strict=false")
-	if err := json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &exported); err != nil || exported.Pages != len(got.Pages) || exported.Files != len(got.Files) {
+	result := json.NewDecoder(strings.NewReader(out[strings.Index(out, "{"):])) // between the lines of stderr
+	if err := result.Decode(&exported); err != nil || exported.Pages != len(got.Pages) || exported.Files != len(got.Files) {
 		t.Errorf("%s: export of %d pages: %v: %s", n.Name, len(got.Pages), err, out)
 	}
 	if want.Main != "" {
