@@ -363,3 +363,17 @@ func TestSharingPromisesNoHiddenComments(t *testing.T) {
 	o.root.agree("HR/Spec", o.root.sendDialog(409, "HR/Spec", "add=rita", "comments (1)"))
 	o.rita.lacks("comments/HR/Spec", "before the rename")
 }
+
+func TestFilesFollowIntoAVacatedFolder(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	eve := o.operator.addExternal("eve", api.RoleEditor)
+	o.hana.attach("HR/Old/chart.png")
+	o.hana.create("HR/Old/Plan", "![[chart.png]]")
+	o.root.share("HR/Old", "add=eve&level=read")
+	o.root.move("HR/Old/", "HR/New")
+	eve.want(200, "GET", "/-/files/HR/New/chart.png", "")
+	o.root.want(201, "POST", "move", `{"from": "HR/New/Plan", "to": "HR/Old/Later", "confirm": true}`)
+	eve.want(404, "GET", "pages/HR/Old/Later", "")
+	eve.want(404, "GET", "/-/files/HR/New/chart.png", "")
+}

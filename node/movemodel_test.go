@@ -63,7 +63,7 @@ type sight map[string]map[string]string
 // moveSecret is what the model knows of a word.
 type moveSecret struct {
 	page int
-	// isLoose says that it need not follow its page: it is in a file elsewhere, which was deleted there.
+	// isLoose says that it need not follow its page: it is in a deleted file that lies elsewhere.
 	isLoose           bool
 	isFile, isComment bool
 }
@@ -266,10 +266,26 @@ func (s *moveStep) checkLosses(before, after sight) {
 	}
 }
 
+// loosenDeleted notes the deleted files of a page that its new reader has not got: a move publishes nothing deleted.
+func (s *moveStep) loosenDeleted(p livePage, after sight, reader string) {
+	for _, words := range after {
+		for word, place := range words {
+			secret := s.secrets[word]
+			isHeldBack := secret.isFile && secret.page == s.secrets[p.word].page && after[reader][word] == ""
+			if isHeldBack && !s.site.wiki.Pages.Exists(place) {
+				secret.isLoose = true
+			}
+		}
+	}
+}
+
 // checkBelongings looks at those who have lost a page. A file that not all readers of the page may read cannot go below it.
 func (s *moveStep) checkBelongings(before, after sight) {
 	for _, p := range s.livePages() {
 		for _, who := range movePeople {
+			if before[who][p.word] == "" && after[who][p.word] != "" {
+				s.loosenDeleted(p, after, who)
+			}
 			if before[who][p.word] == "" || after[who][p.word] != "" {
 				continue
 			}

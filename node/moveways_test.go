@@ -53,7 +53,9 @@ func (c *clone) remote() string { return fmt.Sprintf("http://%s/wiki.git", c.own
 func (c *clone) update() {
 	c.t.Helper()
 	timing.Eventually(c.t, "the clone equals the wiki", func() error {
-		c.must("fetch", "-q", c.remote(), "main")
+		if output, err := c.git("fetch", "-q", c.remote(), "main"); err != nil { // as while two histories are merged
+			return fmt.Errorf("git fetch: %w: %s", err, output)
+		}
 		c.must("reset", "-q", "--hard", "FETCH_HEAD")
 		return c.owner.node.compareWith(c.t, c.dir)
 	})

@@ -396,8 +396,24 @@ func (m *Main) haveSaved(edits []edit) func() bool {
 			if _, known, err := m.cfg.Store.Imported(e.commit.String(), e.path); !known && err == nil && !m.isRenamed(&e) {
 				return false
 			}
+			if !m.isPublished(e.path) {
+				return false
+			}
 			edits = edits[1:]
 		}
 		return true
 	}
+}
+
+// isPublished reports whether the store has announced the newest saves of a path. They can be read a moment earlier,
+// but the index of links learns of them only then.
+func (m *Main) isPublished(path string) bool {
+	heads, _ := m.cfg.Store.Heads(path) // whoever reads the page next reports an error
+	for _, head := range heads {
+		saved, err := m.cfg.Store.Revision(head.Hash)
+		if err == nil && saved.Arrival > m.cfg.Store.LastArrival() {
+			return false
+		}
+	}
+	return true
 }

@@ -1,7 +1,6 @@
 package rename
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -60,7 +59,7 @@ func (p *plan) isOwnFile(o owner, file string, hasSubpages bool) bool {
 // planAttachments finds places below a page for the files elsewhere that it uses, and that have more readers than it.
 func (p *plan) planAttachments(o owner, files []string) error {
 	for _, file := range files {
-		if p.names[file] != "" || !p.readers.Widens(o.to, file) || p.readers.HasRule(file) {
+		if p.names[file] != "" || !p.readers.Narrows(file, o.to) || p.readers.HasRule(file) {
 			continue
 		}
 		target := p.freeName(page.FilesFolder + path.Join(o.to, path.Base(file)))
@@ -96,7 +95,7 @@ func (p *plan) planFilesElsewhere(o owner) ([]NamedFile, error) {
 			}
 		}
 	}
-	if p.LeavesAttachments || !p.readers.Widens(o.to, o.from) {
+	if p.LeavesAttachments || !p.readers.Narrows(o.from, o.to) {
 		return named, nil
 	}
 	return named, p.planAttachments(o, append(LiveFilesOf(p.wiki, page.Name(o.now)), closing...))
@@ -118,11 +117,14 @@ func (p *plan) harmsNobody(file, target string) bool {
 
 // servesAllLinkers reports whether no page that uses a file loses it by a move, even one that the mover may not read.
 func (p *plan) servesAllLinkers(file, target string) bool {
-	if !p.readers.Widens(target, file) {
+	if !p.readers.Narrows(file, target) {
 		return true
 	}
 	return !slices.ContainsFunc(p.wiki.Links.AllLinkers(file), func(linker string) bool {
-		return p.readers.Widens(target, cmp.Or(p.names[linker], linker))
+		if renamed := p.names[linker]; renamed != "" {
+			return p.readers.Widens(target, renamed)
+		}
+		return p.readers.Narrows(linker, target)
 	})
 }
 

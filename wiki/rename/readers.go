@@ -78,7 +78,7 @@ func (p *plan) noteGuests(change *scoped.ChangeError) error {
 func (p *plan) planBelongings(change *scoped.ChangeError) error {
 	var named []NamedFile
 	for _, pair := range p.pairs() {
-		isConcerned := pair.From == p.from || p.readers.Widens(pair.To, pair.From)
+		isConcerned := pair.From == p.from || p.readers.Narrows(pair.From, pair.To)
 		if !isConcerned || isFile(pair.From) {
 			continue
 		}
@@ -113,11 +113,11 @@ func (p *plan) narrowed() []Pair {
 
 // noteSubpages notes whether a page that loses readers leaves subpages to them.
 func (p *plan) noteSubpages(change *scoped.ChangeError) error {
-	if p.isFolder || p.isFile || !p.readers.Widens(p.to, p.from) {
+	if p.isFolder || p.isFile || !p.readers.Narrows(p.from, p.to) {
 		return nil
 	}
 	return eachBelow(p.wiki.Pages.Pages, p.from+"/", func(below page.Listed) error {
-		change.HasOpenSubpages = change.HasOpenSubpages || p.readers.Widens(p.to, string(below.Name))
+		change.HasOpenSubpages = change.HasOpenSubpages || p.readers.Narrows(string(below.Name), p.to)
 		return nil
 	})
 }

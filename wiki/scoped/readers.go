@@ -140,6 +140,12 @@ func (p *Plan) Compare(from, to string) authz.ReaderChange {
 // Widens reports whether somebody would gain the right to read.
 func (p *Plan) Widens(from, to string) bool { return len(p.Compare(from, to).Gain) > 0 }
 
+// Narrows reports whether somebody would lose the right to read. That is more than Widens of the way back, if the new
+// name lies in a vacated folder: the save takes its rule from those with whom it was shared.
+func (p *Plan) Narrows(from, to string) bool {
+	return p.Widens(to, from) || len(p.Compare(from, to).Lose) > 0
+}
+
 // Check returns a *[ChangeError] if somebody would gain the right to read.
 func (p *Plan) Check(from, to string) error {
 	if change := p.Compare(from, to); len(change.Gain) > 0 {
