@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
@@ -108,6 +109,8 @@ func newMoveModel(t *testing.T, seed uint64) *moveModel {
 	for _, kind := range []func(*moveStep){(*moveStep).create, (*moveStep).create, (*moveStep).create, (*moveStep).attach, (*moveStep).attach} {
 		kind(m.stepAt(0))
 	}
+	// The nodes have no link, so their quorums cannot meet. Git is served only where the first decision was made.
+	timing.Until(t, "the first node has begun main", func() bool { return first.node.gitStatus().Decisions > 0 })
 	m.meet()
 	return m
 }

@@ -96,14 +96,15 @@ func (f *Folder) event(e fsnotify.Event) {
 	}
 }
 
-// unwatch forgets a folder and those in it. If they were renamed, their events would come with
-// the old names.
+// unwatch forgets a folder and those in it. If they were renamed, their events would come with the old names.
+// A walk may have met them under their new names already, and shared these watches. So the next poll walks again.
 func (f *Folder) unwatch(dir string) {
 	delete(f.descriptors, dir)
 	for _, watched := range f.watcher.WatchList() {
 		if watched == dir || strings.HasPrefix(watched, dir+string(filepath.Separator)) {
 			_ = f.watcher.Remove(watched) // it may be gone
 			delete(f.descriptors, watched)
+			f.polling = true
 		}
 	}
 }
