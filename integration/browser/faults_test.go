@@ -28,6 +28,11 @@ const (
 	loseAnswer  // it passes one on and drops its answer, and then drops all
 )
 
+// isForm reports whether a page or a comment is saved at a path.
+func isForm(path string) bool {
+	return !strings.HasPrefix(path, "/-/") || path == "/-/new" || strings.HasPrefix(path, "/-/comments/")
+}
+
 // proxyTo serves a node through a proxy that fails on demand.
 func proxyTo(t *testing.T, n *harness.Node, fault *atomic.Int32) (address string) {
 	to, err := url.Parse("http://" + n.Address)
@@ -36,7 +41,7 @@ func proxyTo(t *testing.T, n *harness.Node, fault *atomic.Int32) (address string
 	}
 	pass := httputil.NewSingleHostReverseProxy(to)
 	server := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost && !strings.HasPrefix(r.URL.Path, "/-/") {
+		if r.Method == http.MethodPost && isForm(r.URL.Path) {
 			switch fault.Load() {
 			case askForLogin:
 				http.Redirect(w, r, "/-/healthz", http.StatusFound)
@@ -168,7 +173,7 @@ func (b *browser) advanceClock(by time.Duration) {
 	b.script(fmt.Sprintf(`advanceClock(%d)`, by.Milliseconds()))
 }
 
-// TestBrowserRetryWaitsForTyping: a try that falls due in the middle of a word takes no key away.
+// TestBrowserRetryWaitsForTyping: a try that succeeds in the middle of a word takes no key away.
 func TestBrowserRetryWaitsForTyping(t *testing.T) {
 	t.Parallel()
 	inBothEditors(t, func(t *testing.T, b *browser) {

@@ -15,14 +15,15 @@ type Naming struct {
 	Folder string // where the page will lie; empty for the top level
 	Title  string // what the author has typed
 	fixed  string // the title at the first upload; it decides the name, because the files already lie below that name
+	base   string // the commit of the page, once this form has saved it and its author has typed on
 }
 
 // NamingOf reads the fields of a form or query that determine a new page's name: its folder ("in"), its title
-// ("title"), and the title that it had when a file was first attached ("fixed"). It trims slashes from the folder, and
-// collapses white space in the titles.
+// ("title"), the title that it had when a file was first attached ("fixed"), and the commit that the form has saved
+// already ("base"). It trims slashes from the folder, and collapses white space in the titles.
 func NamingOf(fields url.Values) Naming {
 	line := func(key string) string { return strings.Join(strings.Fields(fields.Get(key)), " ") }
-	return Naming{Folder: strings.Trim(fields.Get("in"), "/"), Title: line("title"), fixed: line("fixed")}
+	return Naming{Folder: strings.Trim(fields.Get("in"), "/"), Title: line("title"), fixed: line("fixed"), base: line("base")}
 }
 
 // titleToName replaces the characters of a title that would start a subfolder in a page's name, or would need an escape

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -153,10 +154,23 @@ func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 		detail, _ := h.Words.OfError(err)
 		return standIn, &web.Notice{Class: "warn", Text: h.Words.AsSentence(detail) + " " + h.Lang.T("Choose another title.")}
 	}
+	if h.isRevision(name, n.base) {
+		return name, nil
+	}
 	if twin := TwinOf(h.Wiki.Pages, h.Wiki.Catalog, name); twin != "" || h.Wiki.Pages.Exists(string(name)) {
 		return standIn, h.nameTaken(cmp.Or(twin, name))
 	}
 	return name, nil
+}
+
+// isRevision reports whether commit is the hash of a revision of the named page.
+func (h *Handler) isRevision(name page.Name, commit string) bool {
+	hash, err := storage.ParseHash(commit)
+	if err != nil {
+		return false
+	}
+	_, _, err = h.Wiki.Pages.Revision(name, hash)
+	return err == nil
 }
 
 // nameTaken returns the notice that asks for another title because the named page exists already, with a link to that
@@ -187,11 +201,11 @@ func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n Naming) {
 // reading or authorizing the form, or nil. SubmitUnnamed derives the name, adds the title to the text where needed, and
 // calls submit to save or preview the page. After any failure it shows the editor again, with the text.
 //
-// An existing page is never overwritten: the author is asked for another title, unless the page has exactly this text,
-// as when a form is sent twice. The action "name" saves nothing. It only checks the name and shows the editor for it,
-// so that people can begin to write the page together.
+// An existing page is never overwritten: the author is asked for another title. But a form that is sent twice leads to
+// the page that it has created, and one that names a revision of the page as its base is an ordinary edit of that. The
+// action "name" saves nothing. It only checks the name and shows the editor for it, so that people can begin to write
+// the page together.
 func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, refusal error, submit func(*Form) error) error {
-	values.Del("base") // so the node refuses the text if a page takes the name meanwhile
 	onlyNames := values.Get("action") == "name"
 	if values.Get("action") != "preview" {
 		values.Set("action", "save")
@@ -209,16 +223,23 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	if f.Text, err = rename.AddTitle(r.Context(), h.Wiki.Markdown, f.Text, wanted, n.Title); err != nil {
 		return h.ShowFailure(w, r, f, err)
 	}
+	isEdit := h.isRevision(wanted, n.base)
+	if !isEdit {
+		values.Del("base") // so the node refuses the text if a page takes the name meanwhile
+	}
 	if onlyNames && (objection == nil || h.isJoinable(r, wanted)) {
 		return h.showNamedEditor(w, r, f, wanted)
 	}
-	if onlyNames || objection != nil && !h.hasText(r, wanted, f.Text) {
+	if onlyNames || objection != nil && !h.hasText(r, wanted, f.Text) && creationOf(h.Wiki, wanted, f.Text) == nil {
 		return h.refuseTitle(w, r, f, http.StatusConflict, objection)
 	}
 	f.Name = wanted
 	err = submit(f)
-	if _, isTaken := errors.AsType[*page.ConflictError](err); isTaken {
-		return h.refuseTitle(w, r, f, http.StatusConflict, h.nameTaken(wanted))
+	if _, clashes := errors.AsType[*page.ConflictError](err); clashes {
+		if !isEdit {
+			return h.refuseTitle(w, r, f, http.StatusConflict, h.nameTaken(wanted))
+		}
+		f.naming = nil // the page has its name, and the ordinary editor asks what to keep
 	}
 	if err != nil {
 		return h.ShowFailure(w, r, f, err)

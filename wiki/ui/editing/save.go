@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -98,7 +100,37 @@ func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *
 		http.Redirect(w, r, layout.WithQuery(e.Name, "saved", "", "unchanged", "1"), http.StatusSeeOther)
 		return nil
 	}
+	if len(e.Base) == 0 {
+		if created := creationOf(s.wiki, e.Name, f.Text); created != nil {
+			http.Redirect(w, r, layout.WithQuery(e.Name, "saved", created.Hash.String(), "unchanged", "1"), http.StatusSeeOther)
+			return nil
+		}
+	}
 	return s.SaveAndRedirect(w, r, e, s.Save)
+}
+
+// A form that creates a page counts as sent again if the page began so lately, and has at most so many revisions.
+const (
+	repeatWithin    = 24 * time.Hour
+	repeatRevisions = 50
+)
+
+// creationOf returns the commit that has lately created the named page with exactly this text, or nil. A form with that
+// text is being sent again because its answer was lost, and others may have edited the page meanwhile.
+func creationOf(wiki *server.View, name page.Name, text string) *storage.Commit {
+	if !wiki.Pages.IsLive(name) {
+		return nil
+	}
+	history, err := wiki.Pages.History(name, 0, repeatRevisions)
+	isDeletion := func(r storage.Revision) bool { return r.Kind == storage.KindDelete }
+	if err != nil || len(history) == 0 || slices.ContainsFunc(history, isDeletion) {
+		return nil
+	}
+	first, began, err := wiki.Pages.Revision(name, history[len(history)-1].Hash)
+	if err != nil || len(first.Parents) > 0 || string(began) != text || time.Since(first.Committer.When()) > repeatWithin {
+		return nil
+	}
+	return first
 }
 
 // repeatsStarter reports whether the edit e would save a built-in page, such as the initial Home, with its text

@@ -2,6 +2,8 @@
 // writes localStorage to the disk only about once a minute, and a crash loses the rest.
 "use strict";
 
+/** @typedef {{text: string, base?: string, naming?: Record<string, string>}} SentText */
+
 /**
  * @typedef {object} Draft
  * @property {string} key
@@ -12,6 +14,8 @@
  * @property {number} at
  * @property {string} [base] holds the heads on which the text builds.
  * @property {string} [marker] is the length of its conflict markers.
+ * @property {string} [summary] says what has changed.
+ * @property {SentText} [sent] is what the writer has sent to the node without getting an answer.
  * @property {string} [went] is the node to which the writer took it.
  * @property {string} [start] is the template or old revision that it began with.
  * @property {string} [continues] is the ID of the offline edit that it includes.
@@ -104,13 +108,14 @@ const drafts = (function () {
     of: async (page) => (await run("readonly", (all) => all.index("page").getAll(page)))
       .filter((d) => !d.user || d.user === document.body.dataset.user).sort((a, b) => b.at - a.at),
     /** asFragment packs a draft for the address of another node's editor. @param {Draft} draft */
-    asFragment: ({ text, base, marker, naming }) => inAddress + encodeURIComponent(JSON.stringify({ text, base, marker, naming })),
+    asFragment: ({ text, base, marker, naming, summary }) => inAddress + encodeURIComponent(JSON.stringify({ text, base, marker, naming, summary })),
     /** adopt keeps what this tab has brought from another node. @param {string} name is the page's name there. @param {string} page */
     async adopt(name, page) {
       const packed = sessionStorage.getItem(brought + name);
       if (!packed) return;
-      const { text, base, marker, naming } = JSON.parse(packed), { user } = document.body.dataset;
-      await put({ key: "brought " + Date.now(), page, user, text: String(text), base: String(base), marker: String(marker), naming, at: Date.now() });
+      const { text, base, marker, naming, summary } = JSON.parse(packed), { user } = document.body.dataset;
+      const at = Date.now();
+      await put({ key: "brought " + at, page, user, text: String(text), base: String(base), marker: String(marker), naming, summary, at });
       sessionStorage.removeItem(brought + name);
     },
   };

@@ -36,7 +36,7 @@
     const { href } = /** @type {HTMLAnchorElement} */ (click.currentTarget);
     click.preventDefault(); // leaving at once could abort the deletion
     try {
-      if (draft.isChanged()) sessionStorage.setItem("erwik cancelled", JSON.stringify(draft.current()));
+      if (draft.isChanged() || draft.current().sent) sessionStorage.setItem("erwik cancelled", JSON.stringify(draft.current()));
     } catch { /* it is too long */ }
     await draft.forget();
     location.assign(href);
@@ -72,14 +72,14 @@
       main.querySelector(".callout")?.scrollIntoView({ block: "start" });
       return reopened;
     };
-    const saver = newSaver(form, writing, reopen);
+    const save = newSaver(form, writing, reopen);
     if (namingOf(form)) {
       followTitle(form, writing.editor, () => tellZone(form));
       form.addEventListener("click", (click) => askBeforeTemplate(click, writing.draft));
     } else {
-      followNews(form, writing, saver, closed);
+      followNews(form, writing, closed);
     }
-    offerTogether(form, writing, saver, reopen, closed);
+    offerTogether(form, writing, reopen, closed);
     followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
     offerWhileTyping(form, writing.editor);
@@ -88,7 +88,7 @@
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       if (event.submitter?.getAttribute("value") === "preview") showPreview();
-      else saver.save();
+      else save();
     });
     partOf(document, "cancel").addEventListener("click", (click) => cancel(click, writing.draft), { signal: closed });
     return writing;

@@ -33,9 +33,13 @@ function namingOf(form) {
   return Object.fromEntries(["in", "title", "fixed"].map((name) => [name, fieldOf(form, name).value]));
 }
 
+/** isSaving reports whether the writer has pressed Save, and the node has not taken or refused the text yet. @param {HTMLFormElement} form */
+function isSaving(form) { return "saving" in form.dataset; }
+
 /** askForName resolves to the node's editor for the title of a new page, or to null. @param {HTMLFormElement} form */
 async function askForName(form) {
-  const html = await fetch("/-/new?" + new URLSearchParams(namingOf(form))).then((response) => response.text()).catch(() => "");
+  const query = new URLSearchParams({ ...namingOf(form), base: fieldOf(form, "base").value });
+  const html = await fetch("/-/new?" + query).then((response) => response.text()).catch(() => "");
   return /** @type {HTMLElement | null} */ (new DOMParser().parseFromString(html, "text/html").querySelector("[data-unnamed]"));
 }
 

@@ -1,5 +1,5 @@
 // The button "Write together". It loads the script for that once there is a reason: whoever edits alone never gets it.
-/* global drafts, editedPage, element, namingOf, partOf, say */
+/* global drafts, editedPage, element, isSaving, namingOf, partOf, say */
 "use strict";
 
 /** @typedef {{refresh: () => Promise<void>, share: () => Promise<void>, joinUnless: (hasTyped: () => boolean) => Promise<void>}} TogetherOffer */
@@ -8,11 +8,10 @@
 /**
  * @param {HTMLFormElement} form
  * @param {Writing} writing
- * @param {Saver} saver
  * @param {Reopen} reopen
  * @param {AbortSignal} closed
  */
-function offerTogether(form, writing, saver, reopen, closed) {
+function offerTogether(form, writing, reopen, closed) {
   const { script, sheet, running } = partOf(form, "together").dataset;
   if (!script) return; // this build lacks it
   const shareButton = partOf(form, "write-together");
@@ -62,7 +61,7 @@ function offerTogether(form, writing, saver, reopen, closed) {
 
   shareButton.hidden = false;
   shareButton.addEventListener("click", () => {
-    if (saver.isSaving() || !form.reportValidity()) return;
+    if (isSaving(form) || !form.reportValidity()) return;
     writing.editor.focus();
     share();
   });

@@ -1,5 +1,5 @@
 // Keeps the draft of an open editor, and brings it back by itself.
-/* global askWorker, button, drafts, editedPage, fieldOf, localeOfPage, namingOf, say, showBar */
+/* global askWorker, button, drafts, editedPage, fieldOf, isSaving, localeOfPage, namingOf, say, showBar */
 "use strict";
 
 /**
@@ -9,6 +9,8 @@
  * @property {(went?: string) => Promise<boolean>} keep stores it now, and reports whether the browser has it.
  *   went is the node to which the writer takes it.
  * @property {() => Promise<void>} forget
+ * @property {(present: SentText) => SentText} noteSending returns what to send: an earlier text that has got no answer, or else this.
+ * @property {() => void} noteAnswer
  * @property {() => void} handOver leaves the stored draft as it is, because the editor is about to show a shared text.
  * @property {() => Promise<boolean>} keepAsNew goes on after that, with another draft.
  * @property {() => Promise<void>} restore continues the newest draft of the page.
@@ -24,12 +26,15 @@
  */
 function keepDraft(form, editor, before, closed) {
   const naming = namingOf(form), page = naming ? "-/new" : editedPage(), base = fieldOf(form, "base"), marker = fieldOf(form, "marker");
+  const summary = fieldOf(form, "summary");
   // The writer may have typed before this script arrived, so the field's value is not always the text that the node has sent.
   const opened = { text: fieldOf(form, "text").defaultValue, base: base.value, marker: marker.value, continues: before.continues, naming };
   const query = new URLSearchParams(location.search), start = query.get("template") ?? query.get("rev") ?? "";
   const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
   let key = before.key ?? drafts.newKey(), { continues } = before;
   let restored = "", went = "";
+  /** @type {SentText | undefined} */
+  let sent;
   let isDirty = false, isKept = true, isHandedOver = false, writing = 0;
 
   const isChanged = () => editor.text() !== opened.text;
@@ -39,7 +44,10 @@ function keepDraft(form, editor, before, closed) {
   /** @returns {Draft} */
   function current() {
     const { user } = document.body.dataset;
-    return { key, page, user, text: editor.text(), base: base.value, marker: marker.value, at: Date.now(), went, start, continues, naming: namingOf(form) };
+    return {
+      key, page, user, text: editor.text(), base: base.value, marker: marker.value, summary: summary.value, at: Date.now(),
+      went, start, continues, sent, naming: namingOf(form),
+    };
   }
 
   async function keep(node = went) {
@@ -57,7 +65,19 @@ function keepDraft(form, editor, before, closed) {
     return remove(key);
   }
 
+  /** @param {SentText} present */
+  function noteSending(present) {
+    if (!sent || sent.base !== present.base) sent = present; // a merge has replaced the earlier text
+    return sent;
+  }
+
+  function noteAnswer() {
+    sent = undefined;
+    keep();
+  }
+
   function handOver() {
+    sent = undefined;
     isHandedOver = true;
     isDirty = false;
     key = drafts.newKey();
@@ -72,7 +92,8 @@ function keepDraft(form, editor, before, closed) {
   function show(draft) {
     base.value = draft.base ?? "";
     marker.value = draft.marker ?? "";
-    continues = draft.continues;
+    summary.value = draft.summary ?? summary.defaultValue;
+    ({ continues, sent } = draft);
     editor.load(draft.text);
     if (naming) {
       for (const name of Object.keys(naming)) fieldOf(form, name).value = draft.naming?.[name] ?? "";
@@ -145,10 +166,10 @@ function keepDraft(form, editor, before, closed) {
 
   async function followSent() {
     if (!continues) return;
-    const sent = (await askWorker("state")).sent?.find(({ id }) => id === continues);
-    if (!sent) return;
+    const arrived = (await askWorker("state")).sent?.find(({ id }) => id === continues);
+    if (!arrived) return;
     // If no commit has its text, the old base would merge it a second time. Without a base, the node asks what to keep.
-    base.value = sent.base?.join(" ") ?? "";
+    base.value = arrived.base?.join(" ") ?? "";
     continues = undefined;
   }
 
@@ -157,10 +178,11 @@ function keepDraft(form, editor, before, closed) {
     went = "";
   });
   if (naming) fieldOf(form, "title").addEventListener("input", (event) => event.isTrusted && editor.text() !== "" && keep());
+  summary.addEventListener("input", () => !isHandedOver && isChanged() && keep());
   editor.onPause(async () => {
     if (!isDirty) return;
     if (!await keep()) say(form, tr("The draft is NOT kept: the storage of this browser is full. Copy your text before you leave."));
-    else if (!editor.isLocked()) say(form, tr("Draft kept in this browser, %s.", new Date().toLocaleTimeString(localeOfPage())));
+    else if (!editor.isLocked() && !isSaving(form)) say(form, tr("Draft kept in this browser, %s.", new Date().toLocaleTimeString(localeOfPage())));
   });
   tabs.addEventListener("message", ({ data }) => {
     if (data.ask === key) tabs.postMessage({ open: key });
@@ -170,5 +192,5 @@ function keepDraft(form, editor, before, closed) {
   addEventListener("beforeunload", (event) => { if (!isKept) event.preventDefault(); }, { signal: closed });
   if (isChanged()) keep();
 
-  return { current, isChanged, keep, forget, handOver, keepAsNew, restore, followSent };
+  return { current, isChanged, keep, forget, noteSending, noteAnswer, handOver, keepAsNew, restore, followSent };
 }

@@ -1,5 +1,5 @@
 // Tells the writer that somebody else has saved the page, and offers to merge that into the text.
-/* global button, editedPage, fieldOf, post, showBar, whyFailed */
+/* global button, editedPage, fieldOf, isSaving, post, showBar, whyFailed */
 "use strict";
 
 /** @typedef {{path: string, text: string, base: string[], changes: Change[]}} Merged */
@@ -7,10 +7,9 @@
 /**
  * @param {HTMLFormElement} form
  * @param {Writing} writing
- * @param {Saver} saver
  * @param {AbortSignal} closed
  */
-function followNews(form, { editor, draft }, saver, closed) {
+function followNews(form, { editor, draft }, closed) {
   const page = editedPage(), base = fieldOf(form, "base"), mostTries = 3;
   const renamed = (/** @type {string} */ to) => tr("This page is now called “%s”. Your edit will be merged there when you save.", to);
 
@@ -27,7 +26,7 @@ function followNews(form, { editor, draft }, saver, closed) {
   async function check(isFresh) {
     /** @type {{heads?: string[], author?: string, display_name?: string, code?: string, to?: string[] | string, status?: number}} */
     const now = await fetch("/-/api/v1/pages/" + encodeURIComponent(page) + "?fields=nodes").then((response) => response.json()).catch(() => ({}));
-    if (saver.isSaving() || form.matches("[data-shared], [data-joining]") || now.heads?.join(" ") === base.value) return;
+    if (isSaving(form) || form.matches("[data-shared], [data-joining]") || now.heads?.join(" ") === base.value) return;
     const author = !now.author || now.author === "anonymous" ? tr("Anonymous") : now.author;
     const who = now.display_name ?? author;
     if (now.heads && isFresh) offer(tr("%s has just saved this page. Your edit will be merged.", who));
@@ -53,7 +52,7 @@ function followNews(form, { editor, draft }, saver, closed) {
       const text = editor.text(), heads = base.value;
       /** @type {{response: Response | null, body?: Merged, detail?: string}} */
       const { response, body, detail } = await post("merge", { path: page, text, base: heads.split(" ").filter(Boolean) }, closed);
-      if (saver.isSaving()) return tell("");
+      if (isSaving(form)) return tell("");
       if (response?.status === 409) return tell(tr("Their edit cannot be merged by itself, so your text stays as it is. Saving will ask you what to keep."));
       if (!body) return offer(tr("Not merged: %s", whyFailed(response, detail)));
       if (body.path !== page) return tell(renamed(body.path));

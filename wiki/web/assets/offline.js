@@ -126,12 +126,21 @@ async function unsentShared(page) {
     if (banner.hidden || edits.length > 0 || state.notes?.length) report(edits, state, say); // else its news stay
   }
 
-  /** nameSharedDraft points to the editor, since only that sends such a draft. @param {string} page */
-  async function nameSharedDraft(page) {
-    if ((await unsentShared(page)).length === 0) return;
-    const words = tr("Some of what you wrote together waits in this browser.");
-    const edit = link(pagePath(page) + "?edit", tr("Open the editor to send it"));
-    banner.after(element("div", { className: "bar warn", role: "status" }, element("span", {}, words, " ", edit)));
+  /** remind says what waits, and links to the place that can send it. @param {string} words @param {string} address */
+  function remind(words, address, label = tr("Open the editor to send it")) {
+    const bar = element("div", { className: "bar warn", role: "status" }, element("span", {}, words, " ", link(address, label)));
+    banner.after(bar);
+    return bar;
+  }
+
+  /** remindOfDrafts names what the reader has sent without getting an answer, and what this page's session lacks. */
+  async function remindOfDrafts() {
+    for (const { key, page: name, naming, sent, went } of await drafts.of().catch(() => [])) {
+      if (!sent || went) continue;
+      const title = naming?.title || name;
+      remind(tr("Your edit of %s waits in this browser, because the node has not answered.", title), pagePath(name) + "?edit&draft=" + encodeURIComponent(key));
+    }
+    if (page && (await unsentShared(page)).length > 0) remind(tr("Some of what you wrote together waits in this browser."), pagePath(page) + "?edit");
   }
 
   /** @param {Element} label */
@@ -165,7 +174,7 @@ async function unsentShared(page) {
   document.querySelectorAll("[data-logout]").forEach((form) => form.addEventListener("submit", logOut));
   document.querySelector(".top")?.after(banner);
   document.querySelectorAll("[data-keep]").forEach(offerFolder);
-  if (page && !document.querySelector("[data-editor]")) nameSharedDraft(page);
+  if (!document.querySelector("[data-editor]") && !new URLSearchParams(location.search).has("edit")) remindOfDrafts();
   if ("offline" in document.body.dataset) {
     whileOffline();
   } else if (!document.querySelector("[data-editor]")) {

@@ -47,7 +47,7 @@
         note.textContent = tr("A name cannot be empty, and no part of it can begin with a dot.");
         return;
       }
-      if (draft) await drafts.put({ ...draft, page: wanted, naming: undefined });
+      if (draft) await drafts.put({ ...draft, page: wanted, naming: undefined, sent: undefined });
       location.assign(pagePath(wanted) + "?edit&new");
     });
   }
@@ -85,8 +85,8 @@
     }
     persistStorage();
     await draft.followSent();
-    const { base = "", continues } = draft.current();
-    const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave(), language: document.documentElement.lang };
+    const { base = "", continues, summary } = draft.current(), language = document.documentElement.lang;
+    const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave(), summary, language };
     const { problem } = await askWorker("queue", { replaces: continues, edit });
     showBar(form, "unsaved", problem && tr("Not kept: %s Copy your text before you leave.", problem));
     return !problem;
@@ -98,8 +98,8 @@
     location.assign(pagePath(name));
   }
 
-  /** @param {{id?: string, text: string, base: string[]}} opened */
-  async function edit({ id, text, base }) {
+  /** @param {{id?: string, text: string, base: string[], summary?: string}} opened */
+  async function edit({ id, text, base, summary = "" }) {
     const form = /** @type {HTMLFormElement} */ (partOf(document, "offline-editor"));
     document.body.dataset.page = name;
     partOf(document, "title").textContent = document.title = tr("Edit %s", name);
@@ -107,6 +107,7 @@
     field.value = text;
     field.defaultValue = field.value; // the text from which a draft differs
     fieldOf(form, "base").value = base.join(" ");
+    fieldOf(form, "summary").value = summary;
     for (const link of partOf(form, "elsewhere").querySelectorAll("a")) link.href = link.origin + pagePath(name) + "?edit";
     form.hidden = false;
     note.textContent = "";

@@ -157,7 +157,7 @@
     undo.addEventListener("click", () => {
       drafts.put(last).finally(() => location.assign((last.naming ? "/-/new" : location.pathname) + "?edit"));
     });
-    toast.append(tr("Your changes are discarded."), undo);
+    toast.append(last.sent ? tr("Your draft is discarded, but the node may have received your save.") : tr("Your changes are discarded."), undo);
     document.body.append(toast);
   }
 

@@ -166,10 +166,10 @@ const isInConflict = (name) => fetch(apiPath(name)).then((response) => response.
 
 // sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
 // Its commit has exactly its text, so that a draft which continues it has a true base.
-async function sendEdit({ id, user, page, text, base, author, language = "en" }) {
+async function sendEdit({ id, user, page, text, base, author, summary, language = "en" }) {
   const response = await fetch(apiPath(page) + "?verbatim=1&merge=1", {
     method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user, "Erwik-Language": language },
-    body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
+    body: JSON.stringify({ text, base, author, summary: summary || "edited offline", keep_both: true }),
   });
   const saved = response.type === "opaqueredirect" ? { code: "no_token", detail: tr("a proxy asks for a login") } : await response.json();
   if (!response.ok || !saved.commit) {

@@ -10,7 +10,7 @@
 //   binding.js, screen.js, draft.js  connect that to the editor, its bars and its drafts
 //   question.js, steady.js           ask about a clash, and keep the writer's line in place
 //   newpage.js, carry.js             lead into a session while the writer types on
-/* global button, drafts, editedPage, fieldOf, namingOf, partOf, post, showBar, showError, whyFailed */
+/* global button, drafts, editedPage, fieldOf, isSaving, namingOf, partOf, post, showBar, showError, whyFailed */
 import { changesBetween, selectionAfter, sleep, wordEnded } from "./carry.js";
 import { cross, listOf, unpack } from "./changes.js";
 import { Client } from "./client.js";
@@ -56,7 +56,7 @@ export class Offer {
 
   /** @param {() => Promise<unknown>} act */
   async run(act) {
-    if (this.isBusy) return;
+    if (this.isBusy || isSaving(this.form)) return;
     this.form.dataset.joining = "";
     try {
       await this.resumed;
@@ -220,7 +220,7 @@ export class Offer {
   async enterWithKeys(ticket, client, before) {
     const { editor, draft } = this.writing;
     await wordEnded(editor);
-    if (editor.isLocked() || !this.form.isConnected) return undefined; // the writer has pressed Save meanwhile
+    if (isSaving(this.form) || !this.form.isConnected) return undefined; // the writer has pressed Save meanwhile
     const { own, theirs } = cross(changesBetween(before, editor.text()), changesBetween(before, client.doc.toString()));
     client.edit(own);
     if (!theirs.empty) editor.apply(listOf(theirs));

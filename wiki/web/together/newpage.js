@@ -1,5 +1,5 @@
 // A session needs a saved page. This names and creates one while its writer types on, so it loads no other document.
-/* global editedPage, fieldOf, pagePath, partOf, readAnswer, say, whyFailed */
+/* global editedPage, fieldOf, isSaving, pagePath, partOf, readAnswer, say, whyFailed */
 import { changesBetween, selectionAfter, sleep, wordEnded } from "./carry.js";
 import { textOf } from "./changes.js";
 
@@ -44,7 +44,7 @@ export async function namePage(form, { editor, ready }, reopen) {
   if (!response?.ok || !shown || !main || !next?.matches("[data-editor]")) return void showRefusal(form, answer);
   await ready();
   await wordEnded(editor);
-  if (editor.isLocked() || !form.isConnected) return undefined; // the writer has pressed Save meanwhile
+  if (isSaving(form) || !form.isConnected) return undefined; // the writer has pressed Save meanwhile
   const titling = changesBetween(sent, fieldOf(next, "text").value).map(changesBetween(sent, editor.text()), true);
   const text = titling.apply(textOf(editor.text())).toString(), selection = selectionAfter(editor, titling, 1);
 
