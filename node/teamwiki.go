@@ -153,7 +153,7 @@ func (w *teamWiki) EmailOf(id string) string {
 }
 
 // KnownOn returns the IDs of the users whom an external reader of a page may learn of there: its last writers, those
-// who have commented, those whom its rule names by login, and the reader.
+// who have commented, those whom its rule names by login, the reader, and the admin who has invited the reader.
 func (w *teamWiki) KnownOn(reader authz.Principal, name string) ([]string, error) {
 	if !reader.CanRead(name) {
 		return []string{reader.User}, nil
@@ -162,5 +162,9 @@ func (w *teamWiki) KnownOn(reader authz.Principal, name string) ([]string, error
 	commenters, commentersErr := w.team.comments.Commenters(reader, name)
 	named, namedErr := w.access.Rules.NamedBy(name)
 	known := slices.Concat(writers, commenters, named, []string{reader.User})
-	return known, cmp.Or(writersErr, commentersErr, namedErr)
+	inviter, inviterErr := w.access.Accounts.InviterOf(reader.User)
+	if inviter != "" {
+		known = append(known, inviter)
+	}
+	return known, cmp.Or(writersErr, commentersErr, namedErr, inviterErr)
 }

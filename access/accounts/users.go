@@ -96,7 +96,7 @@ func (svc *Service) Create(
 ) error {
 	u, _, err := svc.edited(s, id, request)
 	profile, profileErr := editedProfile(s, id, u.Name, request)
-	if err := cmp.Or(err, profileErr, directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
+	if err := cmp.Or(err, profileErr, checkAddress(s, by, id, u), directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
 		return err
 	}
 	if err := svc.dir.CloseBeforeFirstUser(ctx, s, by); err != nil {
@@ -109,6 +109,7 @@ func (svc *Service) Create(
 	}
 	why := audit.Note(by, "added the %s %s", audit.Role(u.Role), u.Name)
 	if u.IsExternal {
+		u.InvitedBy = by.User
 		why = audit.Note(by, "added %s as an external %s", u.Name, audit.Role(u.Role))
 	}
 	if err := s.UpdateUser(ctx, id, u, why); err != nil {
@@ -130,7 +131,7 @@ func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string,
 		}
 		u, changes, err := svc.edited(s, id, request)
 		profile, profileErr := editedProfile(s, id, u.Name, request)
-		if err = cmp.Or(err, profileErr); err == nil {
+		if err = cmp.Or(err, profileErr, checkAddress(s, by, id, u)); err == nil {
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {
@@ -194,6 +195,15 @@ func (svc *Service) edited(s *directory.State, id string, request api.UserReques
 	return u, changes, err
 }
 
+// checkAddress refuses to give the user with an ID the address of another. Readers and editors who change their
+// own are not refused, or they could find out who has an account.
+func checkAddress(s *directory.State, by authz.Identity, id string, u directory.User) error {
+	if by.User == id && u.Role != api.RoleAdmin || strings.EqualFold(u.Email, s.User(id).Email) {
+		return nil
+	}
+	return s.CheckAddressIsFree(u.Email, id)
+}
+
 func describeMark(isExternal bool) i18n.Message {
 	if isExternal {
 		return audit.Change("now external")
@@ -231,4 +241,9 @@ func (svc *Service) RemoveUser(ctx context.Context, by authz.Identity, name stri
 // FindUser returns the ID of the user with a name.
 func (svc *Service) FindUser(name string) (string, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.FindUser(name) })
+}
+
+// InviterOf returns the ID of the admin who has added an external user, or "".
+func (svc *Service) InviterOf(id string) (string, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.User(id).InvitedBy, nil })
 }

@@ -26,6 +26,8 @@ type User struct {
 	ClaimedEmail string `json:"claimed_email,omitempty"`
 	// IsExternal keeps the user out of [Users]. It has nothing to do with External.
 	IsExternal bool `json:"is_external,omitempty"`
+	// InvitedBy is the ID of the admin who has added the user as an external one.
+	InvitedBy string `json:"invited_by,omitempty"`
 }
 
 // ExternalID is an identity of single sign-on.

@@ -3,8 +3,6 @@ package invitations
 import (
 	"cmp"
 	"context"
-	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -65,9 +63,8 @@ func (svc *Service) InvitePerson(ctx context.Context, by authz.Identity, p Perso
 
 // newUser returns the account that p gets.
 func newUser(s *directory.State, p Person, terms Terms) (api.UserRequest, error) {
-	if owners := ownersOf(s, p.Email); len(owners) > 0 {
-		return api.UserRequest{}, api.Refuse(http.StatusConflict, "exists", "use that account",
-			"the user %s has this address already", slices.Min(owners))
+	if err := s.CheckAddressIsFree(p.Email, ""); err != nil {
+		return api.UserRequest{}, err
 	}
 	login := cmp.Or(p.Login, loginLike(p.DisplayName))
 	// Without an address, a taken login may mean the same person. With one, it is a namesake.
@@ -84,17 +81,3 @@ func newUser(s *directory.State, p Person, terms Terms) (api.UserRequest, error)
 }
 
 func loginLike(name string) string { return strings.ToLower(directory.NameLike(name, ".")) }
-
-// ownersOf returns the logins of the users who are known by address, in any capitals.
-func ownersOf(s *directory.State, address string) (logins []string) {
-	if address == "" {
-		return nil
-	}
-	isAddress := func(known string) bool { return strings.EqualFold(known, address) }
-	for id, u := range s.Users() {
-		if slices.ContainsFunc([]string{u.Email, u.ClaimedEmail, u.Name, u.External.Subject}, isAddress) {
-			logins = append(logins, s.UserName(id))
-		}
-	}
-	return logins
-}

@@ -38,7 +38,7 @@ func (svc *Service) Login(ctx context.Context, client Client, name, plain string
 	return svc.afterPassword(s, user)
 }
 
-// authenticate returns the only user who has both the name and the password.
+// authenticate returns the only user who has both the name, or that e-mail address, and the password.
 func (svc *Service) authenticate(ctx context.Context, s *directory.State, client Client, name, plain string) (user string, err error) {
 	switch {
 	case s.Awaiting():
@@ -48,7 +48,7 @@ func (svc *Service) authenticate(ctx context.Context, s *directory.State, client
 	}
 	candidates := s.UsersNamed(name)
 	if len(candidates) == 0 {
-		candidates = []string{""} // the time must not show that the name is unknown
+		candidates = []string{s.UserWithAddress(name)} // also "", since the time must not show that the name is unknown
 	}
 	meant := ""
 	if len(candidates) == 1 {
