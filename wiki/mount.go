@@ -27,6 +27,7 @@ func (h *Handler) Mount(features server.Features) error {
 		return err
 	}
 	site.Thumbnails.WorkAhead(h.background, h.Store, h.Pages)
+	site.Router = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h.routerFor(r.URL.Path).ServeHTTP(w, r) })
 	h.site = site
 	h.loginPage = features.LoginPage
 	h.intercept = features.Intercept

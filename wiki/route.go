@@ -43,6 +43,17 @@ func (h *Handler) loginForm(c route.Call) error {
 	return h.html(inHTML.LoginForm)(c)
 }
 
+// withoutPages answers whoever asks for a page, and may read none. A user learns that on the start page, without a refusal.
+func (h *Handler) withoutPages(c route.Call) error {
+	switch p := c.Principal(); {
+	case p.User != "" && p.Refusal == nil && c.R.URL.Path == "/":
+		return h.html(inHTML.NothingShared)(c)
+	case p.IsShutOut && h.loginPage != nil && server.WantsPage(c.R):
+		return h.loginPage(c) // it explains the ways in
+	}
+	return server.RefusePermission(c.Principal(), authz.ReadSome)
+}
+
 // statusForMonitors keeps the status of a closed wiki readable on the node's own machine.
 func (h *Handler) statusForMonitors(c route.Call) error {
 	if !c.Principal().Can(authz.Monitor) {

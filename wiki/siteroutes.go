@@ -120,7 +120,7 @@ func (h *Handler) siteRoutes() []route.Route {
 			Handler: responds(h.html(inHTML.Icon), nil)},
 		{Method: "GET", Path: "/sitemap.xml", Permission: authz.Public, Handler: responds(plain(h.nothing), nil)},
 		{Method: "GET", Path: "/{page:(?s:.*)}", Permission: authz.ReadSome, Summary: "Shows a page; with .md at the end, its text.",
-			Handler: responds(h.html(inHTML.GetPage), route.Media("text/*")), Query: []route.Param{paramRev}},
+			Handler: responds(h.html(inHTML.GetPage), route.Media("text/*")), Query: []route.Param{paramRev}, Challenge: h.withoutPages},
 		{Method: "POST", Path: "/{page:(?s:.*)}", Permission: authz.EditSome, Summary: "Saves a page from a form.",
 			Handler: responds(h.html(inHTML.PostPage), html).Accepts(form), Challenge: h.html(inHTML.PostPage)},
 	}

@@ -17,6 +17,7 @@ type Party struct {
 	DisplayName string
 	Level       Level
 	IsExternal  bool
+	OnlyReads   bool // a user with the role reader, who cannot write at any level
 }
 
 // Sharing is the rule that governs a folder, as a level for each party. Setting these levels changes no right.
@@ -60,6 +61,7 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 		named := r.Entries()
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
 			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id), IsExternal: s.IsExternal(id)}
+			party.OnlyReads = s.User(id).Role == api.RoleReader
 			if slices.Contains(named, id) {
 				party.Level = s.levelOf(r, id)
 				shown.Parties = append(shown.Parties, party)

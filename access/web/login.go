@@ -64,6 +64,7 @@ func (h *Handler) login(c route.Call, form url.Values) (outcome, error) {
 // invited is whom a link is for. The first admin has no name yet.
 type invited struct {
 	Name, DisplayName string
+	HasAddress        bool
 	Closes            bool           // the first admin will be the first user, and close the wiki
 	LockedOut         []i18n.Message // about the programs that then need a token
 }
@@ -82,6 +83,7 @@ func (h *Handler) invited(c route.Call) (who invited, err error) {
 	if err != nil {
 		return who, err
 	}
+	who.HasAddress = u.Email != ""
 	who.DisplayName, err = h.Accounts.ChosenName(u.ID)
 	return who, err
 }

@@ -159,12 +159,8 @@ func (h *Handler) changeLoginSettings(c route.Call, form url.Values) (outcome, e
 	return outcome{Done: i18n.Mark("Saved.")}, err
 }
 
-// settingsForm returns the fields of the form: as they were typed if it was refused, or else as they are set.
-func settingsForm(v view[api.LoginSettings]) url.Values {
-	if v.Problem != nil {
-		return v.Form
-	}
-	s := v.Data
+// settingsForm returns the fields of the form, as they are set.
+func settingsForm(s api.LoginSettings) url.Values {
 	unlessOff := func(duration string) []string {
 		if duration == "0s" {
 			return nil

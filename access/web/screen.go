@@ -59,7 +59,7 @@ type view[Data any] struct {
 	Onward  string           // where the form would have led, had there been nothing to note
 	Earlier []invitationLink // that the page has shown before this form was sent
 	Bare    bool             // a script shows it in a dialog
-	Form    url.Values       // of a refused form, so that nothing must be typed again; otherwise the query
+	Form    url.Values       // of a refused form, or else the query; the server fills in the visible fields
 }
 
 func (s screen[Data]) routes(h *Handler, path string, permission authz.Permission, summary string) []route.Route {
@@ -103,6 +103,9 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 		default:
 			v.outcome, v.Form = result, nil
 		}
+	}
+	if v.Secret != "" || v.Step != nil || v.Recovery != nil {
+		c.ShowOnce()
 	}
 	shown := s.name
 	switch {

@@ -201,6 +201,7 @@ type choice struct {
 	Field     string
 	Level     rules.Level
 	IsPartial bool // the rule has more to say than a level can
+	OnlyReads bool // the party cannot write, whatever the rule says
 }
 
 // choiceOf keeps what was chosen in a refused form, unless that was for an earlier rule.
@@ -209,6 +210,13 @@ func choiceOf(v view[sharing], field string, present rules.Level) choice {
 	if v.Problem != nil && v.Problem.Code != "changed" && v.Form.Has(field) {
 		list.Level = rules.Level(v.Form.Get(field))
 	}
+	return list
+}
+
+// choiceFor is [choiceOf] for a user or a group.
+func choiceFor(v view[sharing], party rules.Party) choice {
+	list := choiceOf(v, levelField+party.Name, party.Level)
+	list.OnlyReads = party.OnlyReads
 	return list
 }
 

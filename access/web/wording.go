@@ -18,7 +18,8 @@ type wording struct{ i18n.Language }
 func (w wording) funcs() template.FuncMap {
 	return template.FuncMap{
 		"join": w.join, "role": w.role, "scope": w.scope, "audience": w.audience, "person": w.person, "people": w.people,
-		"moment": w.moment, "actor": w.actor, "mark": w.mark, "pagePath": route.PagePath, "choice": choiceOf, "otherNotes": otherNotes,
+		"moment": w.moment, "actor": w.actor, "mark": w.mark, "pagePath": route.PagePath, "choice": choiceOf,
+		"choiceFor": choiceFor, "otherNotes": otherNotes,
 	}
 }
 

@@ -69,6 +69,15 @@ func (p Principal) CanRead(name string) bool { return p.Can(ReadSome) && p.Reads
 // CanWrite reports whether p may create, change or delete a page or file.
 func (p Principal) CanWrite(name string) bool { return p.Can(EditSome) && p.Writes.Has(name) }
 
+// CanArrange reports whether p may change the order of the entries of a folder.
+func (p Principal) CanArrange(folder string) bool { return p.CanWrite(folder) }
+
+// CanSeeBalances reports whether p may see the credits. Visitors of a public wiki and external users may not, because
+// accounts name users.
+func (p Principal) CanSeeBalances() bool {
+	return p.Can(Read) && !p.IsExternal && (p.Can(Account) || p.Can(Monitor))
+}
+
 // Credentials is what the server has found out about a request by itself.
 type Credentials struct {
 	Bearer    string // the token of the Authorization header

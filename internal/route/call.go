@@ -3,7 +3,6 @@ package route
 import (
 	"context"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
@@ -83,22 +82,6 @@ func (c Call) BodyOr(maxBytes int64, tooLarge error) ([]byte, error) {
 		return nil, tooLarge
 	}
 	return body, err
-}
-
-// maxForm bounds the body of a form, in bytes.
-const maxForm = 256 << 10
-
-// Form reads a URL-encoded form.
-func (c Call) Form() (url.Values, error) {
-	body, err := c.Body(maxForm)
-	if err != nil {
-		return nil, err
-	}
-	form, err := url.ParseQuery(string(body))
-	if err != nil {
-		return nil, api.BadRequest("form", "%v", err)
-	}
-	return form, nil
 }
 
 // Secure reports whether the client uses HTTPS, to the node or to a trusted proxy.

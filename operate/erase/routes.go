@@ -104,6 +104,7 @@ func (s *Service) onForm(c route.Call) error {
 		c.Redirect(address + "#erasures")
 		return nil
 	}
+	route.ForgetForm(c.R) // a preview changes nothing, and its text must not stay in memory
 	v.Plan = new(p.in(c.Language().Translate))
 	page, err := render(c, v)
 	if err != nil {

@@ -92,7 +92,7 @@ func (l *Ledger) tally(subject api.Party) (accounts, days turnovers) {
 
 func (h Handler) page(c route.Call) (page route.Page, err error) {
 	reader, subject := c.Principal(), api.Party("")
-	if !seesBalances(reader) {
+	if !reader.CanSeeBalances() {
 		return page, reader.Deny("see balances")
 	}
 	o := overview{Rate: h.Rate()}

@@ -68,11 +68,6 @@ func (h Handler) row(method, path, summary string, p authz.Permission, handler r
 	}
 }
 
-// seesBalances excludes the visitors of a public wiki and external users, because accounts name users.
-func seesBalances(p authz.Principal) bool {
-	return p.Can(authz.Read) && !p.IsExternal && (p.Can(authz.Account) || p.Can(authz.Monitor))
-}
-
 // subject returns the account that a request asks about. Unless others is set, it must be the caller's.
 func (h Handler) subject(c route.Call, others bool) (api.Party, error) {
 	caller, err := h.Parties.Caller(c.R, c.Principal())
@@ -100,7 +95,7 @@ func (h Handler) describe(account api.Party) api.Balance {
 }
 
 func (h Handler) balance(c route.Call) (api.Balance, error) {
-	account, err := h.subject(c, seesBalances(c.Principal()))
+	account, err := h.subject(c, c.Principal().CanSeeBalances())
 	return h.describe(account), err
 }
 

@@ -95,7 +95,7 @@ func (s *Service) save(c route.Call) error {
 	}
 	store, err := s.Prepare(form)
 	if problem, refused := errors.AsType[*api.Error](err); refused {
-		return s.show(c, problem.Status, view{Name: form.Get("site"), Problem: problem})
+		return s.show(c, problem.Status, view{Name: s.chosenName(), Problem: problem})
 	}
 	if err != nil {
 		return err
@@ -121,6 +121,7 @@ func (*Service) ReadForm(c route.Call) (url.Values, error) {
 	if err != nil {
 		return nil, api.BadRequest("form", "%v", err)
 	}
+	route.KeepForm(c.R, form)
 	return form, nil
 }
 

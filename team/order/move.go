@@ -75,7 +75,7 @@ func errNoEntry(name string) error {
 // arrange takes an entry out of its folder, and puts it back where place says.
 func (t *Table) arrange(ctx context.Context, by authz.Principal, moved string, place func(others []string, from int) (int, error)) error {
 	folder, name := split(moved)
-	if !by.CanWrite(folder) {
+	if !by.CanArrange(folder) {
 		return by.Deny("arrange this folder")
 	}
 	t.writing.Lock()
@@ -142,7 +142,7 @@ func (t *Table) forget(ctx context.Context, keys []string) error {
 
 // Reset lets front matter and names decide the order of a folder again.
 func (t *Table) Reset(ctx context.Context, by authz.Principal, folder string) error {
-	if !by.CanWrite(folder) {
+	if !by.CanArrange(folder) {
 		return by.Deny("arrange this folder")
 	}
 	t.writing.Lock()

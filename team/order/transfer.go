@@ -74,7 +74,7 @@ func (t *Table) Arrange(ctx context.Context, by authz.Principal, r api.ArrangeRe
 		return response, err
 	}
 	for _, o := range r.Folders {
-		if o.Folder != "" && !isPath(o.Folder) || !by.CanWrite(o.Folder) {
+		if o.Folder != "" && !isPath(o.Folder) || !by.CanArrange(o.Folder) {
 			response.Refused = append(response.Refused, o.Folder)
 			continue
 		}

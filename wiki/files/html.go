@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"mime"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -46,7 +48,8 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	show := &web.Files{Chrome: h.Layout().Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
-	show.Form.Path = query.Get("path")
+	show.Form.Path = cmp.Or(query.Get("path"), h.uploadFolder(show.Prefix))
+	show.Form.Locked = h.Layout().IsLocked(strings.TrimSuffix(show.Form.Path, "/"))
 	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
 	if err != nil {
 		return err
@@ -59,6 +62,15 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "q": {show.Query}, "cursor": {next}}.Encode()
 	}
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Files(show))
+}
+
+// uploadFolder returns the folder that the form below the list suggests, with its slash. It is empty for a reader who
+// may upload at the top of the wiki.
+func (h *Handler) uploadFolder(prefix string) string {
+	if !h.Layout().IsLocked("") {
+		return ""
+	}
+	return strings.TrimPrefix(h.Layout().WritableFolder(page.Name(prefix))+"/", "/")
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
@@ -118,6 +130,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	show.Chrome.NoIndex, show.Renamed = true, isRenamed
 	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
 	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, layout.JoinBase(f.Heads)
+	show.Form.Locked = h.Layout().IsLocked(name.Shown())
 	if f.Conflict {
 		show.Versions = len(f.Versions)
 	}
@@ -215,6 +228,7 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 		return api.BadRequest("form", "send it as multipart/form-data: %v", err)
 	}
 	fields := url.Values{}
+	route.KeepForm(r, fields)
 	for range maxFields {
 		part, err := parts.NextPart()
 		if errors.Is(err, io.EOF) {

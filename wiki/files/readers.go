@@ -40,6 +40,7 @@ func (h *Handler) uploadScreen(r *http.Request, name page.FileName, from string)
 		LinkedFrom: from, IsWider: h.isWider(name, from),
 	}
 	show.Chrome.NoIndex, show.Form.Path = true, string(name)
+	show.Form.Locked = h.Layout().IsLocked(name.Shown())
 	var err error
 	show.Remarks, err = h.readersNotices(name)
 	if show.IsWider {

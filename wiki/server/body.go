@@ -16,6 +16,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/htmlform"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
@@ -164,7 +166,7 @@ func jsonMistake(err error) string {
 	return err.Error()
 }
 
-// ReadForm reads a form. If the form is too long, ReadForm returns its beginning and
+// ReadForm reads a form, and passes it to [route.KeepForm]. If the form is too long, ReadForm returns its beginning and
 // ErrBodyTooLarge. Without enough memory, it returns the form and limit.ErrMemory.
 func (s *Shared) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, error) {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
@@ -182,6 +184,7 @@ func (s *Shared) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, e
 	if err != nil {
 		return form, api.BadRequest("form", "%v", err)
 	}
+	route.KeepForm(r, form)
 	return form, nil
 }
 
@@ -224,8 +227,12 @@ func AnswerPage(w http.ResponseWriter, r *http.Request, status int, writer *web.
 	return nil
 }
 
-// Answer sends a body with its length. A HEAD request gets only the length.
+// Answer sends a body with its length. A HEAD request gets only the length. A page that refuses a form gets the
+// fields of that form.
 func Answer(w http.ResponseWriter, r *http.Request, status int, body []byte) {
+	if status >= http.StatusBadRequest && answersForm(w, r) {
+		body = htmlform.Refill(body, r.PostForm)
+	}
 	header := w.Header()
 	if len(body) >= minPacked && header.Get("Content-Encoding") == "" && packable(header.Get("Content-Type")) {
 		header.Add("Vary", "Accept-Encoding")

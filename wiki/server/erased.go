@@ -18,6 +18,7 @@ type indexer struct {
 // Forget removes what is erased from the files of the catalog and the search. The index then fills again in the
 // background, and [View.SearchLags] says so.
 func (s *Server) Forget(ctx context.Context) error {
+	s.results.byID.Clear()
 	if err := errors.Join(s.Catalog.DropSnapshot(), s.clearSearch(ctx)); err != nil {
 		return fmt.Errorf("remove erased text from the catalog and the search: %w", err)
 	}

@@ -38,10 +38,16 @@ func (h *RouteHost) Dispatch(routes ...route.Route) http.Handler {
 	var readLimiter *limit.Requests
 	for _, row := range routes {
 		actions[row.Method] = h.enforce(row)
+		if takesForms(row) {
+			actions[row.Method] = h.keepingResult(actions[row.Method])
+		}
 		if row.Method == http.MethodGet {
 			actions[http.MethodHead] = actions[row.Method]
 			readLimiter = h.Limits.forReading(row.Limit)
 		}
+	}
+	if show := actions[http.MethodGet]; show != nil && slices.ContainsFunc(routes, takesForms) {
+		actions[http.MethodGet] = h.orResult(show)
 	}
 	path := routes[0].Path
 	allow := strings.Join(append(slices.Sorted(maps.Keys(actions)), http.MethodOptions), ", ")

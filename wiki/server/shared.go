@@ -49,6 +49,7 @@ type Shared struct {
 	answerBytes atomic.Int64           // bytes of unsent large answers and of conflicts
 	bodies      *limit.Memory          // memory for arriving bodies
 	answers     *limit.Memory          // memory for unsent large answers
+	results     *results               // of forms
 	following   sync.WaitGroup
 	closing     sync.RWMutex    // held while running ends
 	running     context.Context // ends with Close
@@ -65,6 +66,7 @@ func newShared(cfg *Config) (*Shared, error) {
 		Node:       node,
 		NodeName:   cmp.Or(cfg.NodeName, node.Short()),
 		Version:    cfg.Version,
+		results:    newResults(cfg.Clock),
 		NodeInfo:   cfg.NodeInfo.WithDefaults(),
 		Mesh:       cfg.Mesh,
 		NodeEvents: NewFeed(),

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
@@ -23,6 +24,9 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	values, err := h.ReadForm(w, r)
 	if values == nil {
 		return err
+	}
+	if values.Has("text") { // the editor may show a merge in place of the text, and a repeated save changes nothing
+		route.ForgetForm(r)
 	}
 	if r.URL.Path == editing.NewPagePath {
 		return h.postUnnamed(w, r, values, err)

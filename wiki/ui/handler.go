@@ -36,6 +36,8 @@ type caches struct {
 	articleCache *reading.Cache
 	historyCache *history.Cache
 
+	// Router serves all routes of the wiki. Without it, the reason for a refused form gets a page of its own.
+	Router http.Handler
 	// Thumbnails makes the small pictures of the list of files, and the copies of photos for pages.
 	Thumbnails *thumbnail.Maker
 	// Positions knows what to overwrite in the photos and videos that visitors get.

@@ -2,7 +2,7 @@ package ui
 
 import (
 	"net/http"
-	"net/url"
+	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
@@ -17,20 +17,13 @@ func TypedName(r *http.Request) string { return layout.TypedName(r) }
 
 // NameForm serves GET /-/name, the question who the reader is.
 func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Name{Chrome: h.Layout().Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
+	from, _, _ := strings.Cut(layout.CameFrom(r), "?")
+	show := &web.Name{Chrome: h.Layout().Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(from)}
 	if cookie, err := r.Cookie(i18n.Cookie); err == nil {
 		show.Language = cookie.Value
 	}
 	show.Chrome.Asks = true
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Name(show))
-}
-
-// cameFrom returns the page of this wiki from which the reader comes.
-func cameFrom(r *http.Request) string {
-	if from, err := url.Parse(r.Referer()); err == nil && from.Host == r.Host {
-		return from.EscapedPath()
-	}
-	return "/"
 }
 
 // Name serves the answer.

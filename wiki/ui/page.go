@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/starter"
+	"github.com/erwik/erwik/wiki/ui/screens"
 )
 
 // GetPage serves GET /{page} and what its query asks for.
@@ -19,9 +20,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if raw == "" {
 		raw = string(starter.Home)
 	}
-	if p := &h.Principal; p.IsExternal && r.URL.Path == "/" && !p.CanRead(raw) {
+	if p := &h.Principal; p.Accounts && r.URL.Path == "/" && !p.CanRead(raw) {
 		w.Header().Set("Cache-Control", "no-store")
-		http.Redirect(w, r, h.startOfExternalUser(), http.StatusTemporaryRedirect)
+		http.Redirect(w, r, h.startOfSharedPages(), http.StatusTemporaryRedirect)
 		return nil
 	}
 	if r.URL.RawQuery == "" && h.NodeInfo.Copying() == nil {
@@ -88,8 +89,14 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	return h.reading().Page(w, r, name, query.Get("rev"))
 }
 
-// startOfExternalUser returns the address of the page or folder that holds all that is shared with the reader.
-func (h *Handler) startOfExternalUser() string {
+// NothingShared serves GET / for a user who may read nothing.
+func (h *Handler) NothingShared(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", "no-store")
+	return h.Layout().Respond(w, r, http.StatusOK, screens.NothingShared(h.Layout().Chrome(r, h.Lang.T("Nothing is shared with you yet"))))
+}
+
+// startOfSharedPages returns the address of the page or folder that holds all that is shared with the reader.
+func (h *Handler) startOfSharedPages() string {
 	address, folder := "/-/pages", ""
 	for {
 		children, _ := h.Catalog.Children(folder, "", 2)

@@ -46,6 +46,7 @@ type place struct {
 	Choose, Open       string // addresses
 	Pages              int    // below it
 	IsNew              bool
+	IsLocked           bool // the reader may not put a page there
 }
 
 // PickerRoutes returns the route of the screen.
@@ -140,6 +141,9 @@ func (s *screen) exists(name string) bool {
 }
 
 func (s *screen) isLeftOut(p place) bool {
+	if p.IsLocked && p.Pages == 0 {
+		return true
+	}
 	return s.Without != "" && strings.HasPrefix(p.Value+"/", s.Without+"/")
 }
 
@@ -158,6 +162,7 @@ func (s *screen) placeOf(name string) place {
 	if name != "" {
 		p.Value, p.Title = name, cmp.Or(s.wiki.Catalog.Heading(page.Name(name)), path.Base(name))
 	}
+	p.IsLocked = s.IsParent && s.wiki.Principal.Accounts && !s.wiki.Principal.CanWrite(name)
 	inside := s.Picker
 	inside.In = name
 	p.Open = inside.Address()

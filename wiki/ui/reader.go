@@ -33,14 +33,6 @@ func (h *Handler) ViewOf(r *http.Request, p authz.Principal) *Handler {
 // cachedHandlers is for how many principals ViewFor keeps its result.
 const cachedHandlers = 512
 
-// showError responds with a page about an error. A bearer token does not count for it: the page would show
-// whether a guess was right, although the guess itself was refused.
-func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
-	r = r.Clone(r.Context())
-	r.Header.Del("Authorization")
-	h.ViewOf(r, h.Guard.Identify(r)).Layout().ShowError(w, r, err)
-}
-
 // Authorize returns the handler for the sender of a form, which may hold the edit token. It refuses a form
 // whose login has ended, so that the edit is not saved under another name.
 func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {

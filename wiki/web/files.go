@@ -21,6 +21,7 @@ type FileForm struct {
 	Fixed     bool   // the address names the file
 	Base      string // hashes, separated by blanks
 	NeedToken bool
+	Locked    bool   // the reader may not upload there, so the form is left out
 	Most      string // how large a file may be
 }
 

@@ -15,7 +15,7 @@ import (
 // functions returns what templates can call, besides the functions of package i18n.
 func (w *Writer) functions() template.FuncMap {
 	return template.FuncMap{
-		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": standsFor, "address": route.PagePath,
+		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": StandsFor, "address": route.PagePath,
 		"translated": func(file string) string { return w.Asset(translatedFile(w.lang, file)) },
 		"ago":        w.ago, "moment": w.moment, "day": w.day, "full": w.full,
 		"folderAt": folderAt, "backlog": w.backlog, "linkOf": func(e MeshEdge) MeshLink { return e.link },
@@ -24,8 +24,8 @@ func (w *Writer) functions() template.FuncMap {
 	}
 }
 
-// standsFor returns the folder of an index page, to which its address leads, and any other name as it is.
-func standsFor(name string) string {
+// StandsFor returns the folder of an index page, to which its address leads, and any other name as it is.
+func StandsFor(name string) string {
 	folder, last := path.Split(name)
 	if folder != "" && (last == "index" || last == "_index" || last == "README") {
 		return strings.TrimSuffix(folder, "/")

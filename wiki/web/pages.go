@@ -46,6 +46,7 @@ type Missing struct {
 // Folder lists the pages of a folder, or all of them.
 type Folder struct {
 	*Chrome
+	IsSaved bool   // it has more than the pages that come with the program
 	Folder  string // its name; empty for all pages
 	Total   int
 	Links   []Link // to other lists
@@ -138,12 +139,13 @@ type Edit struct {
 // History is the list of a page's revisions.
 type History struct {
 	*Chrome
-	Heading string // of the page, if it says more than its name
-	Several string // how the page relates to its current versions, if there are several
-	Days    []Day
-	NextURL string
-	Before  *Link // the history of all pages that have had the name, or nil
-	Base    string
+	CanBlame bool   // the page is not deleted
+	Heading  string // of the page, if it says more than its name
+	Several  string // how the page relates to its current versions, if there are several
+	Days     []Day
+	NextURL  string
+	Before   *Link // the history of all pages that have had the name, or nil
+	Base     string
 	// OutOfSight says that the page was moved to where the reader may not read it.
 	OutOfSight bool
 	// Compare lets readers choose two versions. From and To are chosen at first.
@@ -273,6 +275,7 @@ type Error struct {
 	Status    int
 	RequestID string
 	Help      string // the address of a section of the manual, or empty
+	Back      string // the address of the screen from which the reader came, or empty
 }
 
 // Login asks for the edit token.

@@ -83,7 +83,8 @@ type Chrome struct {
 	Closed    bool // some readers of the wiki may not read the page
 	Archived  bool // the page says so; only its view knows
 	Locked    bool // the reader may not change the page
-	Arranges  bool // the reader may put pages in order
+	Offers    Offers
+	Arranges  string // the folders that the reader may put in order, for arrange.js; empty if there are none
 	Node      string
 	Nodes     State // of the mesh
 	Conflicts int
@@ -102,11 +103,19 @@ type Account struct {
 	User     string // the ID; empty for a visitor
 	Called   string // the display name, or empty
 	Admin    bool
-	ReadOnly bool // a user who may write nowhere
+	ReadOnly bool // may write nowhere
 	Outside  bool // may read nothing
 	// EditToken is whether the browser has the cookie of the edit token, which a logout removes.
-	EditToken bool
-	Personal  bool // the user has a personal folder
+	EditToken  bool
+	Personal   bool // the user has a personal folder
+	LacksNodes bool // may not see the nodes
+}
+
+// Offers says which controls will work for the reader, beyond those that [Chrome.Locked] decides.
+type Offers struct {
+	Share, Rename, Move bool
+	Step                bool // up and down in the menu
+	Template            bool // save as a template
 }
 
 // State is a state in words. Its class is empty, warn, bad or off.
@@ -157,6 +166,7 @@ func (t Time) Clock() string { return t.at.Format("15:04") }
 
 // Revision is one revision of a page as lists and footers show it.
 type Revision struct {
+	Locked      bool // the reader may not change its page; only the list of deleted pages knows
 	Hash, Short string
 	URL         string // shows it
 	DiffURL     string // shows what it changed

@@ -39,6 +39,7 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 		}
 		rev := h.Words.Revision(c)
 		rev.Page = layout.WithFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
+		rev.Locked = h.Layout.IsLocked(string(p.Name))
 		day := dayOf(&show.Days, rev, layout.ReaderZone(r))
 		day.Items = append(day.Items, rev)
 	}

@@ -89,6 +89,7 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	if readable := slices.DeleteFunc(slices.Clone(shown), func(r *web.Revision) bool { return r.Erased }); len(readable) > 1 {
 		show.CanCompare, show.Compare = true, r.URL.Query().Has("compare")
+		show.CanBlame = h.Wiki.Pages.IsLive(name)
 		show.From, show.To = readable[1].Hash, readable[0].Hash
 	}
 	for _, rev := range shown {

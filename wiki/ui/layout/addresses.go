@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -69,4 +70,13 @@ func JoinBase(heads []storage.Hash) string {
 		texts[i] = h.String()
 	}
 	return strings.Join(texts, " ")
+}
+
+// CameFrom returns the address of the screen of this wiki from which the sender of r comes, or "".
+func CameFrom(r *http.Request) string {
+	from, err := url.Parse(r.Referer())
+	if err != nil || from.Host != r.Host || route.LocalPath(from.EscapedPath()) != from.EscapedPath() {
+		return ""
+	}
+	return from.RequestURI()
 }

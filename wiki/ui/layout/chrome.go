@@ -48,7 +48,12 @@ func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 // responses can add and track these separately.
 func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 	reader := l.Reader(r)
-	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.HasTeam(), Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
+	c := &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.HasTeam(), Node: l.wiki.NodeName, NoIndex: true}
+	c.Offers = l.offers("", reader.arranges)
+	if reader.arranges {
+		c.Arranges = l.arrangedFolders()
+	}
+	return c
 }
 
 // DescribePage adds to c, the data for a screen's header and sidebar, what they show about the named page: the address,
@@ -56,7 +61,7 @@ func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 // names the screen. It is empty for the page's normal view, which is the only screen that search engines may index.
 func (l Layout) DescribePage(c *web.Chrome, r *http.Request, name page.Name, active string) {
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
-	c.Locked = l.wiki.Principal.User != "" && !l.MayWrite(r, name)
+	c.Locked, c.Offers = l.IsLocked(string(name)), l.offers(name, c.Arranges != "")
 	c.Closed = l.wiki.Readers.IsClosed(string(name)) && l.wiki.Principal.Reads.Has(string(name))
 	if name == starter.Home && active == "" {
 		c.Active = "home"
@@ -84,7 +89,7 @@ func (l Layout) SiteState() SiteState {
 		nodes:     l.Mesh().CachedState(),
 		conflicts: l.wiki.Conflicts(),
 		services:  l.hasServices(),
-		credits:   l.wiki.Credits(),
+		credits:   l.wiki.Credits() && l.wiki.Principal.CanSeeBalances(),
 		brand:     l.wiki.NodeInfo.Brand(),
 	}
 }
@@ -118,21 +123,11 @@ type Reader struct {
 func (l Layout) Reader(r *http.Request) Reader {
 	p := &l.wiki.Principal
 	if !p.Accounts {
-		return Reader{name: TypedName(r), arranges: l.wiki.HasTeam()}
+		return Reader{name: TypedName(r), arranges: l.wiki.HasTeam() && (!l.wiki.Guard.HasEditToken() || l.wiki.Guard.MayEdit(r))}
 	}
 	token, err := r.Cookie(authz.EditCookie)
 	return Reader{p.Name, web.Account{
-		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(authz.Admin), ReadOnly: p.User != "" && !p.Can(authz.EditSome), Outside: !p.Can(authz.ReadSome),
-		EditToken: err == nil && token.Value != "", Personal: p.Personal,
+		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(authz.Admin), ReadOnly: !p.Can(authz.EditSome), Outside: !p.Can(authz.ReadSome),
+		EditToken: err == nil && token.Value != "", Personal: p.Personal, LacksNodes: !p.Can(authz.Read),
 	}, l.wiki.HasTeam() && p.Can(authz.EditSome)}
-}
-
-// MayWrite reports whether the sender of r may change the named page: by the access rules in a wiki with accounts, and
-// otherwise by the edit token, if one is required. Screens use the result to decide which controls to offer. A save
-// checks the right again.
-func (l Layout) MayWrite(r *http.Request, name page.Name) bool {
-	if l.wiki.Principal.Accounts {
-		return l.wiki.Principal.CanWrite(string(name))
-	}
-	return l.wiki.Guard.MayEdit(r)
 }

@@ -43,6 +43,11 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 		show.Chrome.Title = h.Titles.Of(name)
 		show.Links = []web.Link{{URL: history.RecentURL(folder), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
+		saved, err := h.Wiki.Store.Paths(folder+"/", "", 1)
+		if err != nil {
+			return err
+		}
+		show.IsSaved = len(saved) > 0 || h.Wiki.Pages.Holds(name)
 		notices, err := h.Notices.AboutLastDeletion(name)
 		if err != nil {
 			return err
@@ -52,7 +57,7 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 		}
 	}
 	first, after := h.Wiki.Order().Of(folder), r.URL.Query().Get("cursor")
-	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.Wiki.Principal.Writes.Has(folder)
+	show.ByHand = len(first) > 0 && show.Chrome.Arranges != "" && (!h.Wiki.Principal.Accounts || h.Wiki.Principal.CanArrange(folder))
 	children, next := h.Wiki.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
 	if after != "" && len(children) > 0 && children[0].Name == after {
 		children = children[1:]

@@ -26,7 +26,10 @@ func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name pa
 	remotepage.AwaitSaves(r.Context(), h.Wiki)
 	first := h.Lang.T("%s (copy)", h.Titles.Of(name))
 	parent := r.URL.Query().Get("parent")
-	if page.IsTemplate(parent + "/") {
+	if parent == "" {
+		parent = h.Layout.WritableFolder(name) + "/"
+	}
+	if page.IsTemplate(r.URL.Query().Get("parent") + "/") {
 		first = h.Lang.T("%s (template)", h.Titles.Of(name)) // under the same title, it would compete for short links
 	}
 	form := url.Values{"title": {first}, "parent": {parent}}

@@ -11,11 +11,18 @@
   const pathOf = (/** @type {Element} */ item) => pathOfBranch(item.querySelector("a"));
   const folderOf = (/** @type {string} */ path) => path.slice(0, path.lastIndexOf("/") + 1);
   const nameOf = (/** @type {string} */ path) => path.slice(folderOf(path).length);
+  const folders = new Map(Object.entries(JSON.parse(tree.dataset.arranges ?? "{}")));
   /** @type {HTMLElement | null} */
   let dragged = null;
   /** @type {DropPlace | null} */
   let marked = null;
   let saving = Promise.resolve(); // moves reach the node in their order
+
+  /** mayChange reports whether the reader may write a page or folder, and arrange what is in it. @param {string} path @returns {boolean} */
+  function mayChange(path) {
+    const name = path.replace(/\/$/, "");
+    return folders.get(name) ?? (name !== "" && mayChange(folderOf(name)));
+  }
 
   /** move shows an item beside another at once, and puts it back if the node refuses. @param {Element} item @param {Element} other @param {"before" | "after"} side */
   function move(item, other, side) {
@@ -37,6 +44,7 @@
 
   /** askToMove opens the form that moves. @param {string} path @param {string} folder with its slash */
   function askToMove(path, folder) {
+    if (!mayChange(path) || !mayChange(folder)) return;
     location.assign(pagePath(path) + "?move&" + new URLSearchParams({ parent: folder || "/" }));
   }
 
@@ -46,7 +54,10 @@
     if (!dragged || !link || !item || dragged.contains(item) || !pathOf(item)) return null;
     const { top, height } = link.getBoundingClientRect(), part = (event.clientY - top) / height;
     const isParent = item === dragged.parentElement?.parentElement;
-    if (part > 0.25 && (part < 0.75 || link.nextElementSibling)) return isParent ? null : { item, side: "into" };
+    const isInto = part > 0.25 && (part < 0.75 || Boolean(link.nextElementSibling));
+    const folder = isInto ? pathOf(item) + "/" : folderOf(pathOf(item)), path = pathOf(dragged);
+    if (!mayChange(folder) || folder !== folderOf(path) && !mayChange(path)) return null;
+    if (isInto) return isParent ? null : { item, side: "into" };
     return { item, side: part < 0.5 ? "before" : "after" };
   }
 
@@ -92,6 +103,7 @@
     const item = /** @type {Element} */ (event.target).closest("li"), isUp = event.key === "ArrowUp";
     if (!item || !pathOf(item) || !event.altKey || !isUp && event.key !== "ArrowDown") return;
     event.preventDefault();
+    if (!mayChange(folderOf(pathOf(item)))) return;
     const other = isUp ? item.previousElementSibling : item.nextElementSibling;
     if (other && pathOf(other)) move(item, other, isUp ? "before" : "after");
     else other?.querySelector("a")?.click(); // a gap, whose entries are needed first

@@ -1,5 +1,5 @@
 // The dialog that shows who can use a page or folder, and lets admins and owners change that. The node makes its content.
-/* global button, element, pagePath, sendChange, whyFailed */
+/* global button, element, pagePath, sendChange, tellTimes, whyFailed */
 
 /**
  * copyButton returns a button that copies a text. navigator.clipboard would be missing on plain HTTP.
@@ -55,6 +55,7 @@ export async function share(link) {
     const form = new DOMParser().parseFromString(text, "text/html").querySelector("form[data-sharing]");
     if (!form) return false;
     dialog.replaceChildren(form);
+    tellTimes(form);
     offerCopies(form, new URLSearchParams(link.search).get("page") ?? "");
     return true;
   }
