@@ -62,6 +62,9 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 			query.Set("in", string(beside))
 		}
 	}
+	if !query.Has("in") {
+		query.Set("in", h.Layout.WritableFolder(""))
+	}
 	n := NamingOf(query)
 	if _, err := page.ParseName(n.Folder); err != nil {
 		n.Folder = ""
