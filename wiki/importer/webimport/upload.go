@@ -5,12 +5,15 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/htmlform"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/importer"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -45,6 +48,8 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 	if err != nil {
 		return u, api.BadRequest("form", "send it as multipart/form-data: %v", err)
 	}
+	fields := url.Values{}
+	route.KeepForm(r, fields)
 	for range maxFields {
 		part, err := parts.NextPart()
 		if err != nil {
@@ -53,11 +58,17 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 		switch part.FormName() {
 		case "overwrite":
 			u.Overwrite = true
-		case "into":
-			if u.Into, err = readFolder(part); err != nil {
+			fields.Set("overwrite", "on")
+		case "into", htmlform.ScreenField:
+			value, err := io.ReadAll(io.LimitReader(part, maxField))
+			if err != nil {
 				return u, err
 			}
+			fields.Set(part.FormName(), string(value))
 		case "file":
+			if u.Into, err = parseFolder(fields.Get("into")); err != nil {
+				return u, err
+			}
 			if u.File, err = fileName(part.FileName()); err != nil {
 				return u, err
 			}
@@ -67,11 +78,10 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 	return u, api.BadRequest("form", "no file was chosen")
 }
 
-func readFolder(field io.Reader) (page.Name, error) {
-	value, err := io.ReadAll(io.LimitReader(field, maxField))
-	folder := strings.Trim(string(value), " /")
-	if err != nil || folder == "" {
-		return "", err
+func parseFolder(value string) (page.Name, error) {
+	folder := strings.Trim(value, " /")
+	if folder == "" {
+		return "", nil
 	}
 	return page.ParseName(folder)
 }
