@@ -32,7 +32,8 @@ func newJar(t *testing.T, n *Node) jar {
 	return jar{caller{t, n, http.Header{"Accept": {"text/html"}}}, map[string]string{}}
 }
 
-// post sends the names and values of a form, and returns the page, which must have a status and a text.
+// post sends the names and values of a form, and returns the page, which must have a status and a text. It
+// follows only the redirect to the result of the form.
 func (j jar) post(status int, text, path string, fields ...string) string {
 	j.t.Helper()
 	form := url.Values{}
@@ -40,15 +41,18 @@ func (j jar) post(status int, text, path string, fields ...string) string {
 		form.Add(fields[i], fields[i+1])
 	}
 	w := j.send("POST", path, form.Encode())
-	if w.Code != status || !strings.Contains(w.Body.String(), text) {
-		j.t.Fatalf("%s %v: want %d and %q, got %d: %s", path, form, status, text, w.Code, w.Body)
-	}
 	for _, cookie := range w.Result().Cookies() {
 		j.cookies[cookie.Name] = cookie.Value
 	}
 	j.header.Del("Cookie")
 	for name, value := range j.cookies {
 		j.header.Add("Cookie", name+"="+value)
+	}
+	if result := w.Header().Get("Location"); strings.Contains(result, "result=") {
+		w = j.send("GET", result, "")
+	}
+	if w.Code != status || !strings.Contains(w.Body.String(), text) {
+		j.t.Fatalf("%s %v: want %d and %q, got %d: %s", path, form, status, text, w.Code, w.Body)
 	}
 	return w.Body.String()
 }
