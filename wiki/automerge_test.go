@@ -63,7 +63,7 @@ func TestEmbedTellsOfAConflict(t *testing.T) {
 	heads := w.fork("Duty", w.put("Duty", "Tonight: Ada\n"), "Tonight: Ben\n", "Tonight: Cleo\n")
 	w.put("Front", "![[Duty]]\n")
 	w.awaitBody("/Front", notice, "Tonight")
-	w.put("Duty", "Tonight: Dev\n", heads...)
+	w.resolve("Duty", "Tonight: Dev\n", heads)
 	w.awaitBody("/Front", "Tonight: Dev")
 	if body := w.get("/Front").Body.String(); strings.Contains(body, notice) {
 		t.Error("the notice outlasts the conflict")

@@ -438,7 +438,7 @@ func TestHotPageFollowsEveryChange(t *testing.T) {
 	}
 	heads := w.fork("Page", base, "A\n", "B\n")
 	wantBody(t, w.get("/Page"), "changed this page differently")
-	w.put("Page", "C\n", heads...)
+	w.resolve("Page", "C\n", heads)
 	wantBody(t, w.get("/Page"), "<p>C</p>")
 	w.awaitBody("/Page", "Recent changes</a></li>\n<li><a href=\"/-/files/\"", `<a href="/Page" aria-current`) // no conflict in the menu any more
 	answer := w.get("/Page")

@@ -97,7 +97,7 @@ func TestSaveOnABase(t *testing.T) {
 			w := newWorld(t, nil)
 			base := tt.history(w)
 			commits := w.store.Stats().Commits
-			answer := w.json("PUT", v1+"pages/"+name, fields{"text": tt.text, "base": base, "author": "Ann"})
+			answer := w.json("PUT", v1+"pages/"+name, fields{"text": tt.text, "base": base, "author": "Ann", "confirm": true})
 			wantStatus(t, answer, tt.status)
 			got := decode(t, answer)
 			made := w.store.Stats().Commits - commits
@@ -308,7 +308,8 @@ func TestConflictIsShownListedAndResolved(t *testing.T) {
 	if list := w.get("/-/conflicts").Body.String(); !strings.Contains(list, `href="/Page"`) {
 		t.Errorf("the list does not name the page: %s", list)
 	}
-	w.put("Page", "AB\n", heads...)
+	wantStatus(t, w.json("PUT", v1+"pages/Page", fields{"text": "AB\n", "base": heads}), 409)
+	w.resolve("Page", "AB\n", heads)
 	if items := decode(t, w.get(v1+"conflicts"))["items"].([]any); len(items) != 0 {
 		t.Errorf("conflicts after it was resolved: %v", items)
 	}

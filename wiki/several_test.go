@@ -172,7 +172,7 @@ func TestConflictOnAConflict(t *testing.T) {
 			}
 		}
 	}
-	saved := w.json("PUT", v1+"pages/Page", fields{"text": "all\n", "base": []string{ann, ben}})
+	saved := w.json("PUT", v1+"pages/Page", fields{"text": "all\n", "base": []string{ann, ben}, "confirm": true})
 	if wantStatus(t, saved, 200); len(decode(t, saved)["heads"].([]any)) != 1 {
 		t.Error("an edit that names both resolves the conflict")
 	}

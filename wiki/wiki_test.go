@@ -158,6 +158,12 @@ func (w *world) putBy(author, name, text string, base ...string) string {
 	return decode(w.t, answer)["commit"].(string)
 }
 
+// resolve ends a conflict with a text, whatever that drops.
+func (w *world) resolve(name, text string, heads []string) {
+	w.t.Helper()
+	wantStatus(w.t, w.json("PUT", v1+"pages/"+name, fields{"text": text, "author": "Ann", "base": heads, "confirm": true}), 200)
+}
+
 func decode(t testing.TB, answer *httptest.ResponseRecorder) fields {
 	t.Helper()
 	var v fields

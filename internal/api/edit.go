@@ -10,7 +10,7 @@ type SaveRequest struct {
 	Base    []string `json:"base,omitempty"`
 	// KeepBoth saves a text that conflicts as a second version, as a disconnected node does.
 	KeepBoth bool `json:"keep_both,omitempty"`
-	// Confirm lets the edit follow a rename to wider readers.
+	// Confirm lets the edit follow a rename to wider readers, and end a conflict without all changes of its versions.
 	Confirm bool `json:"confirm,omitempty"`
 }
 
@@ -41,7 +41,7 @@ type RevertRequest struct {
 	Author  string   `json:"author,omitempty"`
 	Summary string   `json:"summary,omitempty"`
 	Base    []string `json:"base,omitempty"`
-	Confirm bool     `json:"confirm,omitempty"` // the revision may come from a name with narrower readers
+	Confirm bool     `json:"confirm,omitempty"` // as in [SaveRequest]
 }
 
 // RestoreRequest is the body of POST restore.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // pagePart is the result of reading a section or a range.
@@ -94,9 +95,19 @@ func (t tools) edit(ctx context.Context, in editInput) (json.RawMessage, error) 
 		return nil, errors.New("text: nothing was saved, because the page would be empty")
 	}
 	request := api.SaveRequest{Text: &in.Text, Base: in.Base, Summary: in.Summary, Author: author}
+	if in.Confirm { // only for the conflict that the agent has read: it must not follow a rename to wider readers
+		p, _, err := apiclient.Get[api.Page](ctx, t.node, in.below("pages"), nil)
+		if err != nil {
+			return nil, err
+		}
+		request.Confirm = p.Conflict && slices.Equal(api.Map(p.Heads, format.Hash.String), slices.Sorted(slices.Values(in.Base)))
+	}
 	_, response, err := apiclient.Send[api.Saved](ctx, t.node, http.MethodPut, in.below("pages"), request)
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
 		p.Next = "read the page again, and redo your change on that text and its heads"
+		if len(p.Versions) > 0 {
+			p.Next = "read the page again with all its versions, merge them, and save with its heads and confirm"
+		}
 	}
 	return response, err
 }

@@ -70,6 +70,7 @@ type (
 		Replace *string  `json:"replace,omitempty" jsonschema:"a passage that the page has exactly once; only it is changed"`
 		Base    []string `json:"base,omitempty" jsonschema:"the heads that read returned; needless for a new page, and with replace"`
 		Summary string   `json:"summary,omitempty" jsonschema:"what changed, for the history"`
+		Confirm bool     `json:"confirm,omitempty" jsonschema:"ends a conflict although the text lacks changes of its versions; read all of them first"`
 	}
 	commentInput struct {
 		ofPage

@@ -177,7 +177,8 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if body.Text == nil {
 		return api.BadRequest("body", `the field "text" is missing`)
 	}
-	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
+	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary}
+	e.Confirm, e.EndsConflict = body.Confirm, body.Confirm
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
@@ -368,7 +369,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return api.BadRequest("rev", "%v", err)
 	}
-	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
+	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary, Confirm: body.Confirm, EndsConflict: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}

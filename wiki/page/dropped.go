@@ -1,6 +1,7 @@
 package page
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,18 +12,52 @@ import (
 )
 
 // A save on all heads ends a conflict. A program may do that unawares: it reads the text, which is only one version,
-// and saves it with the heads as its base. Such saves cannot be refused, so they are told what they drop.
+// and saves it with the heads as its base. So a save that lacks a version's changes needs [Edit.EndsConflict].
 
-// maxDroppedNamed is how many versions of one conflict are compared with a save.
-const maxDroppedNamed = 8
+// maxCompared is how many versions of one conflict are compared with a save. The others count as dropped.
+const maxCompared = 8
 
-// droppedBy returns a warning for each version of a conflict that a commit ends without all of its changes.
-func (s *Service) droppedBy(p *plannedCommit) (warnings []string, err error) {
-	if !p.on.Conflict || p.draft.Kind != storage.KindPage || !p.joinsAll() {
+// guardVersions returns the commit to save for a plan, which drops no version of a conflict unless the edit says so.
+// An edit with the mode [Beside] then follows only the version that readers see. Any other gets a *[ConflictError].
+func (s *Service) guardVersions(ctx context.Context, e *Edit, p *plannedCommit) (*plannedCommit, error) {
+	dropped, err := s.droppedBy(p)
+	if err != nil || len(dropped) == 0 {
+		return p, err
+	}
+	if e.EndsConflict {
+		p.saved.Warnings = slices.Insert(p.saved.Warnings, 0, "this save has ended a conflict, and lacks "+strings.Join(dropped, ", and ")+"; the history has all")
+		return p, nil
+	}
+	onShown := *e
+	onShown.Base = shownHeads(p.on)
+	unseen := slices.DeleteFunc(slices.Clone(p.on.Heads), func(h storage.Hash) bool { return slices.Contains(onShown.Base, h) })
+	if e.Mode == Beside {
+		return s.draftBeside(&onShown, p.on, unseen), nil
+	}
+	err = s.newConflict(ctx, &onShown, p.on, p.on, unseen)
+	if conflict, ok := errors.AsType[*ConflictError](err); ok {
+		conflict.Drops = dropped
+	}
+	return nil, err
+}
+
+// shownHeads returns the heads of the version whose text readers of a conflict see.
+func shownHeads(conflict *View) []storage.Hash {
+	for _, v := range conflict.Versions {
+		if !v.Deleted {
+			return v.Heads
+		}
+	}
+	return nil
+}
+
+// droppedBy names the changes that a commit lacks, if it ends a conflict.
+func (s *Service) droppedBy(p *plannedCommit) (dropped []string, err error) {
+	if p.saved.Unchanged || !p.on.Conflict || p.draft.Kind != storage.KindPage || !p.joinsAll() {
 		return nil, nil
 	}
 	saved := lineSet(p.draft.Content)
-	versions := p.on.Versions[:min(len(p.on.Versions), maxDroppedNamed)]
+	versions := p.on.Versions[:min(len(p.on.Versions), maxCompared)]
 	for _, v := range versions {
 		if v.Deleted || v.Commit.Erased {
 			continue
@@ -32,15 +67,13 @@ func (s *Service) droppedBy(p *plannedCommit) (warnings []string, err error) {
 			return nil, err
 		}
 		if dropsChanges(base, lineSet(v.Text), saved) {
-			const warning = "this save has ended a conflict, and lacks changes of version %.10s by %s, which stays in the history"
-			warnings = append(warnings, fmt.Sprintf(warning, v.Commit.Hash.String(), v.Commit.Author.Name))
+			dropped = append(dropped, fmt.Sprintf("changes of version %.10s by %s", v.Commit.Hash.String(), v.Commit.Author.Name))
 		}
 	}
 	if more := p.on.Distinct - len(versions); more > 0 {
-		const warning = "this save has ended a conflict of %d versions, and was compared with only %d; all stay in the history"
-		warnings = append(warnings, fmt.Sprintf(warning, p.on.Distinct, len(versions)))
+		dropped = append(dropped, fmt.Sprintf("perhaps those of %d more versions, which were not compared", more))
 	}
-	return warnings, nil
+	return dropped, nil
 }
 
 // baseLines returns the lines of the revisions at which a version has parted from the other heads.

@@ -52,6 +52,8 @@ type Edit struct {
 	Kind editkind.Kind
 	// Ask refuses a merge that has warnings, with a *[ConflictError].
 	Ask bool
+	// EndsConflict says that the author has seen all versions of a conflict, and means to drop what the text lacks.
+	EndsConflict bool
 	// Allow, if not nil, gets the heads on which the edit is saved, and whether readers see a
 	// page. Its error refuses the edit.
 	Allow func(heads []storage.Hash, exists bool) error
@@ -115,6 +117,8 @@ type ConflictError struct {
 	Warnings []string
 	// Clashes say what conflicts, if the edits have changed different lines.
 	Clashes []string
+	// Drops names the changes that the edit would drop by ending a conflict; see [Edit.EndsConflict].
+	Drops []string
 }
 
 // Error names the page and the reason.
@@ -124,6 +128,8 @@ func (e *ConflictError) Error() string {
 		return fmt.Sprintf("save %q: %s", e.Name, movedOutOfSight)
 	case e.Erased:
 		return fmt.Sprintf("save %q: the version that you edited was erased, and your text may hold what was erased", e.Name)
+	case len(e.Drops) > 0:
+		return fmt.Sprintf("save %q: the page is in conflict, and your text lacks %s", e.Name, strings.Join(e.Drops, ", and "))
 	case len(e.Warnings) > 0:
 		return fmt.Sprintf("save %q: a merge with a newer edit could change the meaning: %s", e.Name, strings.Join(e.Warnings, "; "))
 	case len(e.Clashes) > 0:

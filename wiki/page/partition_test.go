@@ -115,7 +115,7 @@ func (s *side) edit(t *testing.T, r *rand.Rand, who string) (wrote []string) {
 			wrote = append(wrote, line)
 		}
 	}
-	_, err = s.pages.Save(t.Context(), page.Edit{Name: torn, Base: p.Heads, Text: []byte(strings.Join(lines, "\n") + "\n"), Author: who})
+	_, err = s.pages.Save(t.Context(), page.Edit{Name: torn, Base: p.Heads, Text: []byte(strings.Join(lines, "\n") + "\n"), Author: who, EndsConflict: true})
 	if err != nil {
 		t.Fatal(err)
 	}

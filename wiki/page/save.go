@@ -27,6 +27,10 @@ const maxTries = 1000
 func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 	var saved Saved
 	err := s.withPlan(ctx, &e, func(p *plannedCommit) error {
+		p, err := s.guardVersions(ctx, &e, p)
+		if err != nil {
+			return err
+		}
 		if p.saved.Unchanged {
 			saved = p.saved
 			return nil
@@ -42,17 +46,12 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
 		}
-		dropped, err := s.droppedBy(p)
-		if err != nil {
-			return fmt.Errorf("save %q: %w", e.Name, err)
-		}
 		commits, err := s.store.Save(ctx, p.draft)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
 		}
 		saved = p.saved
 		saved.Commit, saved.WasErased = commits[0], wasErased
-		saved.Warnings = append(dropped, saved.Warnings...)
 		saved.Heads = append(saved.Heads, commits[0].Hash)
 		slices.SortFunc(saved.Heads, storage.Hash.Compare)
 		if p.follows != "" {

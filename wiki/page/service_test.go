@@ -49,7 +49,7 @@ func newService(t *testing.T) (*page.Service, *hooked) {
 
 func save(t *testing.T, s *page.Service, name page.Name, text string) *storage.Commit {
 	t.Helper()
-	saved, err := s.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Mode: page.OnTop})
+	saved, err := s.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Mode: page.OnTop, EndsConflict: true})
 	if err != nil {
 		t.Fatal(err)
 	}

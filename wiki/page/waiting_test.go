@@ -13,7 +13,7 @@ import (
 // saveAs saves a text on all heads, as a program does.
 func saveAs(t *testing.T, s *page.Service, author string, name page.Name, text string) page.Saved {
 	t.Helper()
-	saved, err := s.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Base: read(t, s, name).Heads, Author: author})
+	saved, err := s.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Base: read(t, s, name).Heads, Author: author, EndsConflict: true})
 	must(t, err)
 	return saved
 }
@@ -68,7 +68,7 @@ func TestSaveOnTopFollowsTheRename(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			town := missRename(t, "Friday\n\nhall\n", "Monday\n\nhall\n\npaint\n")[0].pages
-			saved, err := town.Save(t.Context(), page.Edit{Name: "A", Text: []byte(c.text), Mode: page.OnTop})
+			saved, err := town.Save(t.Context(), page.Edit{Name: "A", Text: []byte(c.text), Mode: page.OnTop, EndsConflict: true})
 			must(t, err)
 			if saved.Name != "B" || len(saved.Warnings) != c.warnings || !strings.Contains(strings.Join(saved.Warnings, ""), "goes to B") {
 				t.Errorf("saved at %s with the warnings %q, want B and %d", saved.Name, saved.Warnings, c.warnings)
@@ -189,6 +189,25 @@ func TestSaveSaysWhatItDrops(t *testing.T) {
 		if again := saveAs(t, s, "cron", "A", "other\n").Warnings; len(again) > 0 {
 			t.Errorf("a save without a conflict has the warnings %q", again)
 		}
+	}
+}
+
+func TestDroppingAVersionNeedsAConfirmation(t *testing.T) {
+	for _, mode := range []page.Mode{page.Merge, page.OnTop, page.Beside} {
+		s := clash(t)
+		before := read(t, s, "A")
+		_, err := s.Save(t.Context(), page.Edit{Name: "A", Text: []byte(string(before.Text) + "\nmore\n"), Base: before.Heads, Mode: mode})
+		refusal, isRefused := errors.AsType[*page.ConflictError](err)
+		if isRefused == (mode == page.Beside) || isRefused && (len(refusal.Drops) != 1 || refusal.Marked.Marker == 0) {
+			t.Errorf("mode %d: got %v, want a conflict that names one version, unless the edit is saved beside", mode, err)
+		}
+		got := wordsAt(t, s, "A")
+		if !strings.Contains(got, "paint") || !strings.Contains(got, "Sunday") || strings.Contains(got, "more") != (mode == page.Beside) {
+			t.Errorf("mode %d: the page has %q, want both versions", mode, got)
+		}
+	}
+	if _, err := clash(t).Save(t.Context(), page.Edit{Name: "A", Text: []byte("Friday\nSunday\n\nbarn\n\npaint\n"), Mode: page.OnTop}); err != nil {
+		t.Errorf("a text with the changes of both versions: got %v, want it saved", err)
 	}
 }
 

@@ -58,7 +58,7 @@ func Edit(pages *page.Service, p *page.Page, text, author string) page.Edit {
 		}
 		return nil
 	}
-	return page.Edit{Name: p.Name, Text: []byte(text), Base: p.Heads, Author: author, Summary: summary, Allow: allow}
+	return page.Edit{Name: p.Name, Text: []byte(text), Base: p.Heads, Author: author, Summary: summary, Allow: allow, EndsConflict: true}
 }
 
 // Accept saves the proposals of pages that still have the given heads. After an error, earlier pages stay resolved.

@@ -36,6 +36,7 @@ type request struct {
 	Base     []storage.Hash `json:"base"`
 	Beside   bool           `json:"beside,omitempty"`
 	Ask      bool           `json:"ask,omitempty"`
+	Ends     bool           `json:"ends_conflict,omitempty"`
 	Author   string         `json:"author,omitempty"`
 	Summary  string         `json:"summary,omitempty"`
 	User     string         `json:"user,omitempty"`
@@ -73,7 +74,7 @@ func (s Sender) Save(ctx context.Context, by authz.Identity, e page.Edit) (page.
 	}
 	edit := request{
 		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Mode == page.Beside, Ask: e.Ask,
-		Author: e.Author, Summary: e.Summary, User: by.User, UserName: by.Name,
+		Ends: e.EndsConflict, Author: e.Author, Summary: e.Summary, User: by.User, UserName: by.Name,
 	}
 	got, err := rpc.Call[response](ctx, s.Mesh, lenders[0], SaveStream, edit, rpc.Limits{Time: saveTime})
 	if err != nil {
@@ -147,7 +148,7 @@ func (r *Receiver) save(ctx context.Context, lines *jsonline.Conn) (response, er
 		mode = page.Beside
 	}
 	saved, err := r.wiki.For(by).Pages.Save(ctx, page.Edit{
-		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Mode: mode, Ask: e.Ask,
+		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Mode: mode, Ask: e.Ask, EndsConflict: e.Ends,
 		Author: e.Author, Summary: e.Summary,
 		Allow: func(heads []storage.Hash, _ bool) error { return r.checkUnmoved(name, heads) },
 	})

@@ -79,7 +79,7 @@ func adviceOnPage(conflict *page.ConflictError) string {
 	case conflict.Erased:
 		return "remove what was erased from your text, then save with base set to heads"
 	case conflict.Current.Conflict:
-		return "merge yours with all versions, then save with base set to heads"
+		return "merge yours with all versions, then save with base set to heads, and confirm set to true"
 	case !conflict.Current.Live:
 		return "the page was deleted; to save your text all the same set base to heads"
 	case conflict.Deletes:

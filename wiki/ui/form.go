@@ -105,6 +105,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 	}
 	switch action {
 	case "save", "":
+		e.EndsConflict = f.Values.Has("marker") // only the editor sends this field, and it shows all versions
 		return h.Saver().SaveText(w, r, e, f)
 	case "accept":
 		return h.Saver().Accept(w, r, e)

@@ -25,6 +25,8 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 			return "see: erwik file log PATH"
 		}
 		return "see: erwik page log PATH"
+	case "unknown_base":
+		return p.Next + "; or replace the page: --base current"
 	case "confirm", "readers_change":
 		return "to go ahead, add --yes"
 	case "conflict":
@@ -41,7 +43,7 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 		case p.Yours == nil: // it was a delete
 			return "see the current text: erwik page get PATH; to delete it anyway: --base " + heads
 		case len(p.Versions) > 0:
-			return fmt.Sprintf("the page has %d conflicting versions. Print them with erwik page get --json PATH, merge your text, and save with --base %s", len(p.Versions), heads)
+			return fmt.Sprintf("the page has %d conflicting versions. Print them with erwik page get --json PATH, merge your text, and save with --yes --base %s", len(p.Versions), heads)
 		case p.Current == nil:
 			return "see: erwik page log PATH; to save your text under this name anyway: --base " + heads
 		}

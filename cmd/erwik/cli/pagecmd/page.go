@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
-	"path"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,8 +35,16 @@ func (a app) pageGet() *cobra.Command {
 				query.Set("rev", full)
 			}
 			p, raw, err := apiclient.Get[api.Page](c.Context(), a.API(), "pages/"+cli.PagePath(args[0]), query)
+			if refusal, ok := errors.AsType[*api.Problem](err); ok && refusal.Status == http.StatusNotFound && rev == "" {
+				a.checkoutOf(args[0]).forget()
+			}
 			if err != nil {
 				return cli.OrCreate(err, "erwik page put", args[0])
+			}
+			if rev == "" { // before the text is printed, since a pipe may lead to page put
+				if err := a.checkoutOf(args[0]).store(checkout{Heads: p.Heads, Sum: sumOf([]byte(p.Text))}); err != nil {
+					fmt.Fprintf(a.Stderr, "warning: %v; page put will replace later edits, unless it gets --base\n", err)
+				}
 			}
 			if p.Conflict && !a.JSON {
 				fmt.Fprintf(a.Stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.Node, "/"), cli.PagePath(args[0]))
@@ -49,35 +55,6 @@ func (a app) pageGet() *cobra.Command {
 		},
 	})
 	c.Flags().StringVar(&rev, "rev", "", "commit hash of an old revision, or its first digits")
-	return c
-}
-
-func (a app) pagePut() *cobra.Command {
-	var e editFlags
-	var allowEmpty bool
-	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
-		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
-		RunE: func(c *cobra.Command, args []string) error {
-			text, err := a.readText(args[1:], allowEmpty)
-			if err != nil {
-				return err
-			}
-			base, err := a.fullHashes(c, args[0], e.base)
-			if err != nil {
-				return err
-			}
-			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: a.Yes}
-			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPut, "pages/"+cli.PagePath(args[0]), request)
-			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
-				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
-					return fmt.Errorf("%w\n  your text is in %s", err, file)
-				}
-			}
-			return a.printSaved("saved", saved, raw, err)
-		},
-	}))
-	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the page even if the text is empty")
-	cli.ExplainYes(c, "save it even if the page has moved to wider readers since --base")
 	return c
 }
 
@@ -92,6 +69,9 @@ func (a app) pageRemove() *cobra.Command {
 			}
 			query := url.Values{"base": {strings.Join(base, ",")}, "summary": {e.summary}, "author": {e.author}}
 			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.API(), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + cli.PagePath(args[0]), Query: query})
+			if err == nil {
+				a.checkoutOf(args[0]).forget()
+			}
 			return a.printSaved("deleted", saved, raw, err)
 		},
 	}))
@@ -116,6 +96,7 @@ func (a app) pageMove() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			a.checkoutOf(args[0]).forget()
 			a.warnOfMove(moved)
 			return a.Print(raw, "moved %s %s\n", moved.Path, cli.ShortHash(moved.Commit))
 		},

@@ -78,7 +78,7 @@ func (a app) pageRevert() *cobra.Command {
 		},
 	}))
 	c.Flags().StringVar(&rev, "rev", "", "revision to restore")
-	cli.ExplainYes(c, "restore it even if it was written for narrower readers")
+	cli.ExplainYes(c, "restore it even if it was written for narrower readers, or drops a version of a conflict")
 	return c
 }
 
