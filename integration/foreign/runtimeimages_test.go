@@ -148,7 +148,8 @@ func checkHiddenFiles(t *testing.T, n *harness.Node) {
 	n.MustOperate("run", source, "--name", "insisting")
 	const warning = "warning: the volume hides files of the image: /data/index.html;"
 	harness.WantText(t, n.MustOperate("redeploy", "insisting", "--mount", "uploads", "--yes"), warning)
-	harness.WantText(t, n.MustOperate("run", source, "--name", "first", "--mount", "uploads"), warning)
+	n.WantRefusal("would hide files of the image", "run", source, "--name", "first", "--mount", "uploads")
+	harness.WantText(t, n.MustOperate("run", source, "--name", "first", "--mount", "uploads", "--yes"), warning)
 
 	// A wider mount keeps what a narrower one has, and gets the rest from the image.
 	n.MustOperate("run", source, "--name", "wider", "--mount", "/data/uploads")

@@ -1,9 +1,18 @@
 package runtime
 
 import (
+	"net/http"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/stray"
+)
+
+const (
+	lacksData = "%s does not get data that the volume keeps; to give it that, add %s"
+	toGoAhead = "to go ahead, deploy with --yes, or add confirm=true to the query"
 )
 
 // advise tells whoever deploys what may surprise them about a version.
@@ -30,14 +39,8 @@ func adviseOnData(old deployment, v *version, report progress) {
 	if driver.Refers(s.Env, driver.DataVariable) && !s.hasDataVariable() && !driver.Sandboxed(v.Plan.Driver) {
 		report("warning: --env refers to $DATA_DIR, which this version does not have; add --volume")
 	}
-	if !s.Volume && old.Home != nil {
-		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
-	}
 	if was := old.ownDataDir(); was != nil && s.Volume && !s.setsDataDir() {
 		report.printf("warning: DATA_DIR is now the volume; %s", dataDirRemedy(s.Name, *was))
-	}
-	if old.Current != nil {
-		warnOfDroppedMounts(old.Current, v, report)
 	}
 	warnOfFileMounts(old, v, report)
 }
@@ -53,10 +56,39 @@ func warnOfFileMounts(old deployment, v *version, report progress) {
 	}
 }
 
+// checkDataKept refuses a version that would start without data that the service has, unless that is confirmed.
+func checkDataKept(old deployment, v *version, isConfirmed bool, report progress) error {
+	var dropped []string
+	if old.Current != nil {
+		dropped = droppedMounts(old.Current, v)
+	}
+	hadVolume := old.Home != nil && (old.Current == nil || old.usesVolume())
+	if len(dropped) == 0 && hadVolume && !v.Spec.Volume {
+		dropped = []string{"--volume, or the mounts that it had"}
+	}
+	if len(dropped) == 0 {
+		return nil
+	}
+	if isConfirmed {
+		report.printf("warning: "+lacksData, v.ID, strings.Join(dropped, " "))
+		return nil
+	}
+	return api.Refuse(http.StatusConflict, "confirm", toGoAhead, lacksData, v.ID, strings.Join(dropped, " "))
+}
+
+// warnOfDroppedMounts is for a way back to an earlier version, which never asks.
 func warnOfDroppedMounts(from, to *version, report progress) {
+	if dropped := droppedMounts(from, to); len(dropped) > 0 {
+		report.printf("warning: "+lacksData, to.ID, strings.Join(dropped, " "))
+	}
+}
+
+// droppedMounts returns the flags for the mounts that one version has, and the next lacks.
+func droppedMounts(from, to *version) (flags []string) {
 	for _, mount := range from.Spec.Mounts {
 		if !stray.Covered(to.Spec.Mounts, mount) {
-			report.printf("warning: %s does not get the data in %s, which the volume keeps; to give it that, add --mount %s", to.ID, mount, words.Quote(mount))
+			flags = append(flags, "--mount "+words.Quote(mount))
 		}
 	}
+	return flags
 }

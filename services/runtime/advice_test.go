@@ -50,3 +50,33 @@ func TestAdviceForAMountThatLooksLikeAFile(t *testing.T) {
 		}
 	}
 }
+
+func TestDroppingDataNeedsAConfirmation(t *testing.T) {
+	with := func(hasVolume bool, mounts ...string) *version {
+		v := &version{Spec: webSpec()}
+		if v.Spec.Volume, v.Spec.Mounts = hasVolume, mounts; hasVolume {
+			v.Home = &home{Name: "e1"}
+		}
+		return v
+	}
+	running := deployment{Current: with(true, "data", "logs"), Home: &home{Name: "e1"}}
+	for name, c := range map[string]struct {
+		old  deployment
+		next *version
+		want string
+	}{
+		"the same mounts":          {running, with(true, "logs", "data"), ""},
+		"one mount less":           {running, with(true, "data"), "add --mount logs"},
+		"no flag":                  {running, with(false), "add --mount data --mount logs"},
+		"no flag after a stop":     {running.stopped(), with(false), "add --volume"},
+		"after a confirmed change": {deployment{Current: with(false), Home: running.Home}, with(false), ""},
+	} {
+		err := checkDataKept(c.old, c.next, false, func(string) {})
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+		if err := checkDataKept(c.old, c.next, true, func(string) {}); err != nil {
+			t.Errorf("%s, with --yes: got %v, want no error", name, err)
+		}
+	}
+}

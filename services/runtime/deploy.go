@@ -63,6 +63,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	v.follow(old, o)
+	if err := checkDataKept(old, v, o.confirmed, report); err != nil {
+		return nil, err
+	}
 	r.advise(old, v, report)
 	if err := r.awaitRoom(ctx, v); err != nil {
 		return nil, err
@@ -83,7 +86,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	build := planTrial(ctx, r, old, v)
 	build.Lenient = mayFailTrial(old, o)
-	build.SparesImage = old.Current != nil && !old.usesVolume() && !o.confirmed
+	build.SparesImage = !old.usesVolume() && !o.confirmed
 	if build.NoTrial {
 		report(untriedNote)
 	}

@@ -20,7 +20,7 @@ import (
 func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
-	confirm := route.String("confirm", "true accepts a release step after a failed trial, a volume that hides an image's files, and the loss of files that cannot move to the volume.")
+	confirm := route.String("confirm", "true accepts a release step after a failed trial, a dropped mount, a volume that hides an image's files, and the loss of files that cannot move to the volume.")
 	return append(volumeAPI{r}.routes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: authz.Read, Handler: route.Returns(r.list),

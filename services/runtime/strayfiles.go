@@ -132,7 +132,7 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 		r.reportFate(a.Stray, h.name, old.Current, next, report)
 		isMounted := func(name string) bool { return stray.Covered(next.Spec.Mounts, name) }
 		if lost := a.Stray.Lost; !next.mayRunOn(h.id) && slices.ContainsFunc(slices.Concat(lost.Paths, lost.Mounts), isMounted) {
-			refusal = api.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
+			refusal = api.Refuse(http.StatusConflict, "confirm", toGoAhead,
 				"the files on %s cannot move to a volume on %s; --prefer node=%[1]s puts a new volume where they are", h.name, next.Home.Name)
 		}
 	}

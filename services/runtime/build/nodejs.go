@@ -84,13 +84,12 @@ func (s source) nodeBuild(p packageJSON) (command, lock string) {
 	lock = s.firstOf("npm-shrinkwrap.json", "package-lock.json")
 	switch {
 	case s.has(pnpmLock) && (lock == "" || pnpmVersion.MatchString(p.PackageManager)):
-		steps := "pnpm install --no-frozen-lockfile" + p.buildStep("pnpm")
+		steps := "pnpm install --frozen-lockfile" + p.buildStep("pnpm")
 		return fmt.Sprintf("npm exec --yes --package %s --call %s", s.pnpm(p), words.Quote(steps)), pnpmLock
 	case lock != "":
 		return "npm ci" + p.buildStep("npm"), lock
 	case s.has(yarnLock) && s.usesModernYarn(p):
-		// The braces keep the fallback from covering an earlier step of the build.
-		return "{ " + orUnlocked(yarnInstall, yarnLock, "npm install") + "; }" + p.buildStep("npm"), yarnLock
+		return yarnInstall + p.buildStep("npm"), yarnLock
 	}
 	return "npm install" + p.buildStep("npm"), s.firstOf(yarnLock) // npm obeys the lock file of Yarn 1
 }

@@ -35,12 +35,16 @@ func (b *Build) provideConstraints() (env []string, err error) {
 		return nil, nil
 	}
 	file := filepath.Join(b.Work, "constraints.txt")
-	text := strings.Join(b.lockedVersions(), "\n")
+	constraints, err := b.lockedVersions()
+	if err != nil {
+		return nil, err
+	}
+	text := strings.Join(constraints, "\n")
 	return []string{constraintsVariable + "=" + file}, os.WriteFile(file, []byte(text), 0o600)
 }
 
-// lockedVersions returns constraints for pip, and tells the log what they leave open.
-func (b *Build) lockedVersions() []string {
+// lockedVersions returns constraints for pip. Only a build command of the user's own may leave versions open.
+func (b *Build) lockedVersions() ([]string, error) {
 	for lock := range strings.FieldsSeq(pythonLocks) {
 		name := path.Join(b.Dir, lock)
 		if _, err := b.root.Lstat(name); err != nil {
@@ -48,17 +52,21 @@ func (b *Build) lockedVersions() []string {
 		}
 		packages, err := b.readLock(name)
 		if err != nil {
-			fmt.Fprintf(b.Log, "warning: %s cannot be read, so its versions do not count: %.300s\n", lock, err)
-			return nil
+			return nil, fmt.Errorf("%s cannot be read: %.300s", lock, err)
 		}
 		constraints, open := constraintsOf(packages)
 		fmt.Fprintf(b.Log, "%s pins %s\n", lock, words.Count(len(constraints), "version"))
-		if len(open) > 0 {
-			fmt.Fprintf(b.Log, "warning: pip cannot follow %s for %.300s\n", lock, strings.Join(open, ", "))
+		if len(open) == 0 {
+			return constraints, nil
 		}
-		return constraints
+		unpinned := fmt.Errorf("pip cannot follow %s for %.300s", lock, strings.Join(open, ", "))
+		if strings.Contains(b.Build, constraintsOption) {
+			return nil, unpinned
+		}
+		fmt.Fprintf(b.Log, "warning: %v\n", unpinned)
+		return constraints, nil
 	}
-	return nil
+	return nil, nil
 }
 
 func (b *Build) readLock(name string) ([]lockedPackage, error) {

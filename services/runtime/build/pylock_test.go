@@ -1,7 +1,8 @@
 package build
 
 import (
-	"os/exec"
+	"io"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -82,8 +83,8 @@ func TestLockFilesBecomeConstraints(t *testing.T) {
 func TestLockFilesAreDetected(t *testing.T) {
 	const python, node = "app.py|pyproject.toml=[project]\ndependencies=['a']|", "server.js|package.json={}|"
 	for files, want := range map[string]struct{ build, leftOut string }{
-		python + "uv.lock":                      {constraintsOption + " -- a ||", ""},
-		python + "poetry.lock|pdm.lock":         {skipLock + " poetry.lock", "pdm.lock"},
+		python + "uv.lock":                      {constraintsOption + " -- a", ""},
+		python + "poetry.lock|pdm.lock":         {constraintsOption, "pdm.lock"},
 		python + "uv.lock|requirements.txt":     {".python -r requirements.txt", "pyproject.toml, uv.lock"},
 		node + "yarn.lock=# yarn lockfile v1":   {"npm install", ""},
 		node + "yarn.lock=#\r\n__metadata:\r\n": {"yarn install", ""},
@@ -97,17 +98,28 @@ func TestLockFilesAreDetected(t *testing.T) {
 	}
 }
 
-func TestOutdatedLockFileWarns(t *testing.T) {
-	shims := t.TempDir()
-	if err := provideShims(shims); err != nil {
-		t.Fatal(err)
-	}
-	for locked, want := range map[string]string{"true": "", "false": "warning: the install with uv.lock has failed"} {
-		build := exec.Command("sh", "-c", orUnlocked(locked, "uv.lock", "true"))
-		build.Env = []string{"PATH=" + shims}
-		out, err := build.Output()
-		if got, _, _ := strings.Cut(string(out), ","); err != nil || got != want {
-			t.Errorf("after %s: got %q, %v; want %q", locked, got, err, want)
+func TestBuildObeysItsLockFileOrFails(t *testing.T) {
+	const own, fromGit = `pip install -c "$LOCKED_VERSIONS" .`, "[[package]]\nname = 'a'\nversion = '1'\ngit = 'x'\n"
+	for _, c := range []struct{ command, lock, want string }{
+		{"pip install" + constraintsOption, "[[package]]\nname = 'a'\nversion = '1'\n", ""},
+		{"pip install" + constraintsOption, fromGit, "pip cannot follow uv.lock for a"},
+		{own, fromGit, ""},
+		{own, "[[", "uv.lock cannot be read"},
+	} {
+		dir := t.TempDir()
+		root, err := os.OpenRoot(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer root.Close()
+		if err := root.WriteFile("uv.lock", []byte(c.lock), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		b := &Build{Work: dir, Log: io.Discard, root: root}
+		b.Build = c.command
+		_, err = b.provideConstraints()
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s with %q: got %v, want %q", c.command, c.lock, err, c.want)
 		}
 	}
 }

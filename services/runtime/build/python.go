@@ -39,7 +39,8 @@ func (s source) python() (d Detection, err error) {
 			d.uses = []string{pyprojectFile}
 		}
 		if lock := s.firstOf(strings.Fields(pythonLocks)...); lock != "" && d.Build != "" {
-			d.Build = orUnlocked(project.install(pip+constraintsOption, script != ""), lock, d.Build)
+			d.Build = project.install(pip+constraintsOption, script != "")
+			d.Hint = "if the versions in " + lock + " cannot be installed, update that file, or give your own --build"
 			d.uses = append(d.uses, lock)
 		}
 	}

@@ -65,24 +65,9 @@ esac
 exec %s "$@"
 `
 
-// skipLock is a command that warns of a lock file. As an echo, its text would show wherever a build command is printed.
-const (
-	skipLock     = "skip-lock-file"
-	skipLockShim = "#!/bin/sh\necho \"warning: the install with $1 has failed, so it is repeated without; versions may then differ from that file\"\n"
-)
-
-// orUnlocked returns a command that installs the versions of a lock file, or else warns and installs others. A source
-// with an outdated lock file has always been deployed.
-func orUnlocked(locked, lock, unlocked string) string {
-	return fmt.Sprintf("%s || { %s %s; %s; }", locked, skipLock, lock, unlocked)
-}
-
 // provideShims makes a folder with the commands that a build finds before those of the host.
 func provideShims(dir string) error {
 	if err := driver.ProvidePython(dir); err != nil {
-		return err
-	}
-	if err := os.WriteFile(filepath.Join(dir, skipLock), []byte(skipLockShim), 0o700); err != nil {
 		return err
 	}
 	node := driver.Installed("node")

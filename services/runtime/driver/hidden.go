@@ -44,7 +44,7 @@ func (l layer) checkHidden(ctx context.Context, p *Program) error {
 			fmt.Fprintf(p.Log, "erwik: warning: the volume hides any files that the image has in %s, which could not be listed: %v\n", containerData, err)
 		case hidden == "":
 		case p.SparesImage:
-			return fmt.Errorf("%w: %s\n  %s\n  the old version stays; to go ahead, deploy with --yes, or add confirm=true to the query",
+			return fmt.Errorf("%w: %s\n  %s\n  nothing is deployed; to go ahead, deploy with --yes, or add confirm=true to the query",
 				ErrHidesImage, hidden, remedy)
 		default:
 			fmt.Fprintf(p.Log, "erwik: warning: the volume hides files of the image: %s; %s\n", hidden, remedy)
