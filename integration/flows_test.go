@@ -51,7 +51,7 @@ func TestMessagesDriveServices(t *testing.T) {
 	} {
 		n.Expect("GET", "/-/call/nosy/?do="+code, "", want)
 	}
-	host.WantRefusal("dead.first is not kept", "topic", "resend", "first")
+	harness.WantText(t, host.MustOperate("topic", "resend", "first"), "0")
 	n.Expect("GET", "/-/services", "", "<title>subject middle</title>")
 	n.Expect("GET", "/-/services/first", "", "<title>service second</title>")
 	host.WantRefusal("must be free", "run", "wiki:Home", "--on", "a", "--price", "1")

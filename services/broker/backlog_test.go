@@ -108,8 +108,7 @@ func TestDeadLettersAreSentAgainOnce(t *testing.T) {
 	})
 	admin := routetest.New(t, n.Routes(), routetest.Operator())
 	must(t, n.SetFlows([]api.Flow{{Service: "work", On: "jobs"}}))
-	admin.Do("POST", "dead-letters/work/resend", "").Want(t, 404, "not_kept")
-	admin.Do("PUT", "retention/dead.>", "{}").Want(t, 200, "")
+	admin.Do("POST", "dead-letters/work/resend", "").Want(t, 200, "")
 	for _, text := range []string{"hard", "easy"} {
 		m := &nats.Msg{Subject: "jobs", Data: []byte(text), Header: nats.Header{"Nats-Msg-Id": {text}}}
 		must(t, n.flowOf("work").bury(t.Context(), m, io.EOF))

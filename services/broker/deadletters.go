@@ -9,6 +9,8 @@ import (
 	"maps"
 	"net/http"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -25,6 +27,9 @@ import (
 // resentRecords hold, by the subject of dead letters, the cursor of the last one that was sent again. They hold
 // the same for the orphans of each flow.
 const resentRecords = "flow-resent"
+
+// lettersAge is how long dead letters are kept, unless an admin says otherwise.
+const lettersAge = 7 * 24 * time.Hour
 
 // lettersOf returns the subject of the dead letters of a flow.
 func lettersOf(f api.Flow) string {
@@ -58,10 +63,28 @@ func (f *flow) deadLetter(m *nats.Msg, reason error) *nats.Msg {
 		f.drop(dropRefused, 1, fmt.Sprintf("a dead letter is too large: %v", reason))
 		return nil
 	}
-	if f.b.bus.Subscribers(letter.Subject) == 0 {
-		f.drop(dropUnkept, 1, fmt.Sprintf("nobody keeps or receives %s: %v", letter.Subject, reason))
+	err := f.b.keepLetters(letter.Subject)
+	if err == nil {
+		f.progress.noteLetter()
+	} else if f.b.bus.Subscribers(letter.Subject) == 0 {
+		f.drop(dropUnkept, 1, fmt.Sprintf("nobody receives %s, which cannot be kept (%v): %v", letter.Subject, err, reason))
 	}
 	return letter
+}
+
+// keepLetters makes sure that a subject of dead letters is kept. One rule serves all flows, unless it would overlap
+// one that an admin has made.
+func (b *Broker) keepLetters(letters string) error {
+	if _, isKept := b.rules.covering(letters); isKept {
+		return nil
+	}
+	ctx := context.WithoutCancel(b.ctx) // a node that stops gives up its unfinished messages
+	limits := journal.Limits{Age: lettersAge, Bytes: defaultBytes}
+	ofAllFlows := letters[:strings.Index(letters, "dead.")] + "dead.>"
+	if b.putRule(ctx, retain.Rule{Pattern: ofAllFlows, Limits: limits}) == nil {
+		return nil
+	}
+	return b.putRule(ctx, retain.Rule{Pattern: letters, Limits: limits})
 }
 
 // giveUp sends a message to the service's dead-letter subject.
@@ -123,8 +146,8 @@ func (b *Broker) serveResend(c route.Call) (result api.Resent, err error) {
 // resendLetters takes the kept dead letters of all nodes.
 func (f *flow) resendLetters(ctx context.Context) (result api.Resent, err error) {
 	b, letters := f.b, lettersOf(f.Flow)
-	if _, kept := b.rules.covering(letters); !kept {
-		return result, errNotKept(letters)
+	if _, kept := b.rules.covering(letters); !kept { // the first letter makes a rule
+		return result, nil
 	}
 	table := record.Open[retain.Cursor](b.cfg.Store, resentRecords)
 	defer table.Close()

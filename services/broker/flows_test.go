@@ -69,7 +69,6 @@ func TestCloseKeepsAnUnfinishedMessageAsADeadLetter(t *testing.T) {
 		close(called)
 		<-r.Context().Done()
 	})
-	n.api.Do("PUT", "retention/wiki.dead.>", "{}").Want(t, 200, "")
 	must(t, n.SetFlows([]api.Flow{{Service: "slow", On: changedSubject}}))
 	n.publishChange(api.ChangedPage{Path: "A"})
 	<-called

@@ -101,6 +101,7 @@ type progress struct {
 type storedProgress struct {
 	Cursors cursors           `json:"cursors"`
 	Drops   map[dropKind]drop `json:"drops,omitempty"`
+	Letters drop              `json:"letters,omitzero"` // the dead letters that are kept
 }
 
 func newProgress(service string) *progress { return &progress{service: service, turn: make(slots, 1)} }

@@ -50,11 +50,17 @@ func (p *progress) noteDrop(kind dropKind, count uint64) {
 		if p.stored.Drops == nil {
 			p.stored.Drops = map[dropKind]drop{}
 		}
-		if earlier := p.stored.Drops[kind]; time.Since(earlier.Last) < dropNoteTime {
-			count += earlier.Count
-		}
-		p.stored.Drops[kind] = drop{Count: count, Last: time.Now().UTC()}
+		p.stored.Drops[kind] = p.stored.Drops[kind].plus(count)
 	})
+}
+
+func (p *progress) noteLetter() { p.change(func() { p.stored.Letters = p.stored.Letters.plus(1) }) }
+
+func (d drop) plus(count uint64) drop {
+	if time.Since(d.Last) < dropNoteTime {
+		count += d.Count
+	}
+	return drop{Count: count, Last: time.Now().UTC()}
 }
 
 func flowFinding(level, service, text, do string) api.Finding {
@@ -80,6 +86,10 @@ func (p *progress) dropFindings() (all []api.Finding) {
 		text, do := kind.explain(words.Count(d.Count, "message"), api.Flow{Service: p.service, On: pattern})
 		all = append(all, flowFinding(level, p.service, fmt.Sprintf("%s; last seen %s ago", text, words.Duration(age)), do))
 	}
+	if d := p.stored.Letters; time.Since(d.Last) < dropNoteTime {
+		text := fmt.Sprintf("it gave up %s, the last %s ago; they are kept as dead letters", words.Count(d.Count, "message"), words.Duration(time.Since(d.Last)))
+		all = append(all, flowFinding(api.LevelNote, p.service, text, "once the service works, unless you have done so:  erwik topic resend "+p.service))
+	}
 	return all
 }
 
@@ -88,7 +98,7 @@ func (kind dropKind) explain(messages string, f api.Flow) (text, do string) {
 	switch kind {
 	case dropUnkept:
 		return fmt.Sprintf("it gave up %s, and nobody kept or received %s", messages, lettersOf(f)),
-			"this node's log has the reasons. Run  " + keepLetters(f) + "  and " + again
+			"this node's log has the reasons. Make room for a rule (erwik topic ls), and " + again
 	case dropExpired:
 		return fmt.Sprintf("it lost up to %s to expiry or damage", messages),
 			"raise --for or --max-bytes of  erwik topic keep , or let the service work faster, and " + again
@@ -99,14 +109,6 @@ func (kind dropKind) explain(messages string, f api.Flow) (text, do string) {
 	default:
 		return fmt.Sprintf("it gave up %s, and could publish no dead letter", messages), "this node's log has the reasons; " + again
 	}
-}
-
-// keepLetters returns the command that keeps the dead letters of a flow.
-func keepLetters(f api.Flow) string {
-	if subject.Covers(subject.Wiki, f.On) {
-		return "erwik topic keep 'wiki.dead.>'"
-	}
-	return "erwik topic keep 'dead.>'"
 }
 
 // checkFlows counts the jobs that no flow of this node is going to do.
@@ -204,10 +206,6 @@ func FlowAdvice(store *storage.Store, f api.Flow, before string) (lines []string
 		if f.On != "" {
 			lines[0] += "; erwik doctor counts them at each node"
 		}
-	}
-	if isKept(f.On) && !subject.AnyCovers(kept, lettersOf(f)) {
-		lines = append(lines, fmt.Sprintf("note: %s is not kept, so a job that fails %d times is lost. To keep such jobs: %s",
-			lettersOf(f), maxAttempts, keepLetters(f)))
 	}
 	return lines, nil
 }

@@ -116,6 +116,7 @@ func TestDropsAreReportedAfterARestart(t *testing.T) {
 	s := &worker{done: map[string]int{}}
 	n := startNode(t, s.serve)
 	n.api.Do("PUT", "retention/m.>", `{"max_bytes":1024}`).Want(t, 200, "")
+	n.api.Do("PUT", "retention/all.>", fmt.Sprintf(`{"max_bytes":%d}`, maxBytes-1024)).Want(t, 200, "") // no room for dead letters
 	n.listenOn("m.a")
 	must(t, n.flowOf("work").bury(t.Context(), &nats.Msg{Subject: "m.a"}, io.EOF))
 	n.listenOn("")
@@ -158,8 +159,7 @@ func TestFlowAdvice(t *testing.T) {
 	}
 	n.api.Do("PUT", "retention/m.>", "{}").Want(t, 200, "")
 	want("live", "other", "")
-	want("m.a", "", "note:")
-	n.api.Do("PUT", "retention/dead.>", "{}").Want(t, 200, "")
+	want("m.a", "", "")
 	want("m.*", "m.a", "")
 	want("m.a", "m.*", "warning:")
 	want("", "m.a", "warning:")
@@ -190,4 +190,22 @@ func TestOrphansAreSentAgainOnce(t *testing.T) {
 	}
 	s.await(t, "map[orphan:1 own:1]")
 	n.wantReport("[]")
+}
+
+func TestDeadLettersAreKeptWithoutARule(t *testing.T) {
+	for name, ownRule := range map[string]string{"no rule": "", "a rule for another flow": "dead.other"} {
+		t.Run(name, func(t *testing.T) {
+			s := &worker{done: map[string]int{}}
+			n := startNode(t, s.serve)
+			if ownRule != "" {
+				n.api.Do("PUT", "retention/"+ownRule, "{}").Want(t, 200, "")
+			}
+			n.listenOn("m.a")
+			must(t, n.flowOf("work").bury(t.Context(), &nats.Msg{Subject: "m.a", Data: []byte("tea")}, io.EOF))
+			n.restart()
+			n.subscribe("dead.work?from=start").want("tea")
+			n.wantReport("it gave up 1 message")
+			n.wantReport("erwik topic resend work")
+		})
+	}
 }
