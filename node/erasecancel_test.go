@@ -1,6 +1,7 @@
 package node
 
 import (
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -104,7 +105,7 @@ func TestConfirmationDefeatsCancellation(t *testing.T) {
 		office := s.nodes[0]
 		office.rename("Renamed", "Moved")
 		laptop := s.restart(1, true)
-		laptop.want(200, "POST", "erasures/confirm", `{"yes": true}`)
+		laptop.confirmHeld()
 		for _, id := range s.ids {
 			laptop.cancel(409, id, "too_late")
 			office.cancel(200, id)
@@ -121,7 +122,7 @@ func TestConfirmationDefeatsCancellation(t *testing.T) {
 		office.want(404, "GET", "/-/files/key.txt", "")
 		office.want(404, "GET", "pages/Whole", "")
 		s.wantMiddle(office, "[erased]")
-		office.want(200, "POST", "erasures/confirm", `{"yes": true}`)
+		office.confirmHeld()
 		awaitErased(leaked, s.nodes...)
 		awaitErased("zqwhole", s.nodes...)
 		office.wantWithout("conflicts", `"path"`)
@@ -141,7 +142,7 @@ func TestConfirmationShowsWhatElseGoes(t *testing.T) {
 		awaitDiagnosis(t, laptop.node, "e2 only hides", true)
 		laptop.create("Later", leaked)
 		laptop.want(200, "POST", "erasures/confirm", "{}", `"pending":[{"path":"Unaware"`)
-		laptop.want(200, "POST", "erasures/confirm", `{"yes": true}`)
+		laptop.confirmHeld()
 		office.await("erasures", `"review":[{"path":"Later"`)
 		laptop.wantSource("Unaware", "[erased]")
 		laptop.wantSource("Later", leaked)
@@ -183,4 +184,16 @@ func TestForgedCancellation(t *testing.T) {
 		m.restart(1, false).await("erasures", "upheld_by")
 		awaitErased(leaked, m.nodes...)
 	})
+}
+
+// confirmHeld confirms the erasures that wait at a node, by their IDs.
+func (c caller) confirmHeld() {
+	c.t.Helper()
+	var held api.List[api.Erasure]
+	if err := json.Unmarshal([]byte(c.want(200, "POST", "erasures/confirm", "{}")), &held); err != nil {
+		c.t.Fatal(err)
+	}
+	for _, e := range held.Items {
+		c.want(200, "POST", "erasures/confirm", `{"yes": true, "ids": ["`+e.ID+`"]}`)
+	}
 }

@@ -215,7 +215,7 @@ func TestStolenNodeCannotDestroy(t *testing.T) {
 		timing.Pause(time.Minute)
 		office.want(410, "GET", first, "")
 		for _, c := range []caller{stolen, hasty} {
-			c.want(200, "POST", "erasures/confirm", `{"yes": true}`)
+			c.confirmHeld()
 		}
 		awaitDiagnosis(t, office.node, "erasures e3", false)
 		hasty = m.restart(2, true)
@@ -258,7 +258,8 @@ func TestConfirmedErasureReachesNewNode(t *testing.T) {
 		plan := office.eraseText(leaked)
 		office.await("erasures", `"held"`)
 		office.want(200, "POST", "erasures/confirm", "{}", plan.ID, `"commits":2100`, `"held"`)
-		office.want(200, "POST", "erasures/confirm", `{"yes": true, "reason": "checked"}`)
+		office.want(400, "POST", "erasures/confirm", `{"yes": true}`, "name the ID")
+		office.want(200, "POST", "erasures/confirm", `{"yes": true, "reason": "checked", "ids": ["`+plan.ID+`"]}`)
 		awaitErased(leaked, office)
 		m.add()
 		awaitErased(leaked, m.nodes...)

@@ -126,7 +126,7 @@ type ErasureNode struct {
 
 // EraseConfirmation is the body of POST erasures/confirm.
 type EraseConfirmation struct {
-	IDs    []string `json:"ids,omitempty"` // default: all that the node holds
+	IDs    []string `json:"ids,omitempty"` // needed with Yes; otherwise all that the node holds are listed
 	Reason string   `json:"reason,omitempty"`
 	Yes    bool     `json:"yes,omitempty"`
 }

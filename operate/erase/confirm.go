@@ -19,6 +19,9 @@ func (s *Service) confirm(ctx context.Context, by authz.Principal, request api.E
 	if err := checkLine(request.Reason); err != nil {
 		return nil, err
 	}
+	if request.Yes && len(request.IDs) == 0 { // another erasure may have arrived since the operator looked
+		return nil, api.Refuse(http.StatusBadRequest, "no_id", "see erwik erase ls", "name the ID of each erasure that you confirm")
+	}
 	release, err := s.takeTurn(ctx)
 	if err != nil {
 		return nil, err

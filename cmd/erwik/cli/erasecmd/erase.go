@@ -178,7 +178,8 @@ func (a app) eraseConfirm() *cobra.Command {
 		Use: "confirm [ID...]", Short: "Let this node destroy what exceeds its daily limit",
 		Long: `Let this node destroy what exceeds its daily limit of 1,000 revisions, and is only hidden so far.
 
-The limit keeps a stolen node from destroying the wiki. So this needs the operator key, and counts for one node.`,
+The limit keeps a stolen node from destroying the wiki. So this needs the operator key, and counts for one node.
+Without an ID, it only lists what waits.`,
 	}, func(c cli.Call) error {
 		request.IDs, request.Yes = c.Args, c.Yes
 		held, _, err := apiclient.Send[api.List[api.Erasure]](c.Ctx, c.Client, http.MethodPost, "erasures/confirm", request)
@@ -191,7 +192,7 @@ The limit keeps a stolen node from destroying the wiki. So this needs the operat
 		if err := printErasures(c, held.Items); err != nil || request.Yes {
 			return err
 		}
-		return errNotErased
+		return errors.New("nothing was erased; to go ahead: erwik erase confirm ID --yes")
 	})
 	cli.ExplainYes(command, "destroy it")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
