@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/htmlform"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 // namesIn returns the names of the fields of a form.

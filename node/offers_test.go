@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/htmlform"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 // officePeople are the users of [startOffice], with the fields that add them.

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/lib/htmlform"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 // surfer is a browser without scripts that follows redirects, and can try all that a node offers it.

@@ -16,11 +16,11 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/htmlform"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 // The limits of bodies, in bytes. Escapes can make a text six times longer in JSON,

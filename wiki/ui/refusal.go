@@ -10,10 +10,10 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/internal/lib/htmlform"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 // maxScreenBytes bounds a screen that is shown again. After a longer one, the reason gets a page of its own.

@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/htmlform"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/importer"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/web/htmlform"
 )
 
 const (
