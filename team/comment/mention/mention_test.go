@@ -111,7 +111,7 @@ func TestLargeGroup(t *testing.T) {
 }
 
 func TestSuggest(t *testing.T) {
-	for words, want := range map[string]string{"": "bob crew cy", "MÜL": "bob", "r": "bob crew", "o": "bob", "otto": ""} {
+	for words, want := range map[string]string{"": "bob crew cy ann", "ann": "ann", "MÜL": "bob", "r": "bob crew", "o": "bob", "otto": ""} {
 		found := load(t).Suggest(directory{}.PrincipalOf("ann"), words)
 		if got := strings.Join(api.Map(found, func(m api.Mentionable) string { return m.Name }), " "); got != want {
 			t.Errorf("%q finds %q, want %q", words, got, want)

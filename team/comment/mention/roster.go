@@ -198,8 +198,9 @@ func (r *Roster) addGroup(reach *Reach, by authz.Principal, name string, seen ma
 }
 
 // Suggest returns the users who can read the page, and the groups with such members, that match typed words by
-// login or display name. Those that begin with the words come first. The writer is not among them. Whoever may
-// not read the top of the wiki is a guest, and learns only of their own groups.
+// login or display name. The one whose login they spell comes first, then those that begin with them. The writer, who
+// may take a task, follows the others that match as well. Whoever may not read the top of the wiki is a guest, and
+// learns only of their own groups.
 func (r *Roster) Suggest(by authz.Principal, words string) (found []api.Mentionable) {
 	type match struct {
 		api.Mentionable
@@ -209,10 +210,17 @@ func (r *Roster) Suggest(by authz.Principal, words string) (found []api.Mentiona
 	var matches []match
 	add := func(m api.Mentionable) {
 		names := " " + Fold(m.Name+" "+m.DisplayName)
-		if strings.Contains(names, " "+words) {
+		behindOthers := 0
+		if user, isUser := r.users[Fold(m.Name)]; isUser && user.ID == by.User {
+			behindOthers = 1
+		}
+		switch {
+		case Fold(m.Name) == words:
 			matches = append(matches, match{m, 0})
-		} else if strings.Contains(names, words) {
-			matches = append(matches, match{m, 1})
+		case strings.Contains(names, " "+words):
+			matches = append(matches, match{m, 1 + behindOthers})
+		case strings.Contains(names, words):
+			matches = append(matches, match{m, 3 + behindOthers})
 		}
 	}
 	for _, user := range r.users {
@@ -226,8 +234,8 @@ func (r *Roster) Suggest(by authz.Principal, words string) (found []api.Mentiona
 		}
 	}
 	slices.SortFunc(matches, func(a, b match) int { return cmp.Or(a.rank-b.rank, strings.Compare(a.Name, b.Name)) })
-	hears := func(user api.User) bool { return user.ID != by.User && r.canRead(user) }
 	for _, m := range matches {
+		hears := func(user api.User) bool { return !(m.Group && isWriter(user)) && r.canRead(user) }
 		if len(found) < maxSuggestions && slices.ContainsFunc(r.meant(m.Name), hears) {
 			found = append(found, m.Mentionable)
 		}

@@ -97,8 +97,16 @@ function completeIn(field, ...completers) {
     return null;
   }
 
+  // chooseSpelt keeps Enter from taking a longer name, while the list for the last key is on its way.
+  function chooseSpelt() {
+    const typed = field.value.slice(begin, field.selectionStart).toLowerCase();
+    const spelt = offered.offers.findIndex(({ words }) => words?.toLowerCase() === typed);
+    if (!list.hidden && spelt >= 0) choose(spelt);
+  }
+
   async function update() {
     asking.abort();
+    chooseSpelt();
     const { signal } = asking = new AbortController(), cursor = field.selectionStart, found = await ask(signal);
     if (signal.aborted) return;
     if (!found?.offers.length || cursor !== field.selectionStart) return close();
