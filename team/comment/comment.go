@@ -9,7 +9,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -209,7 +212,32 @@ func (b *Board) checkComment(by authz.Principal, page string) error {
 
 // Add saves a comment. It notifies those whom it mentions, the others of its thread, and the authors of the page.
 func (b *Board) Add(ctx context.Context, by authz.Principal, page string, request api.CommentRequest) (api.SavedComment, error) {
-	id, text := strings.ToLower(rand.Text()[:16]), tidy(request.Text)
+	return b.add(ctx, by, page, request, strings.ToLower(rand.Text()[:idLength]))
+}
+
+// idLength is that of a comment's ID, in digits of base 32.
+const idLength = 16
+
+// addOnce is [Board.Add] for a form whose answer may have been lost. The same request with the same key, which the
+// browser has chosen, gives the same comment.
+func (b *Board) addOnce(ctx context.Context, by authz.Principal, page string, request api.CommentRequest, key string) (api.SavedComment, error) {
+	if key == "" {
+		return b.Add(ctx, by, page, request)
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{key, by.User, page, request.ReplyTo, request.Quote, tidy(request.Text)}))
+	id := strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:idLength])
+	stored, err := b.comments.Get(id)
+	if err != nil {
+		return api.SavedComment{}, err
+	}
+	if !stored.Deleted {
+		return api.SavedComment{Comment: api.Comment{ID: id}}, b.checkComment(by, page)
+	}
+	return b.add(ctx, by, page, request, id)
+}
+
+func (b *Board) add(ctx context.Context, by authz.Principal, page string, request api.CommentRequest, id string) (api.SavedComment, error) {
+	text := tidy(request.Text)
 	at, findErr := b.find(ctx, by, page)
 	author, authorErr := b.wiki.ParseAuthor(cmp.Or(by.Name, request.Author))
 	if err := cmp.Or(b.checkComment(by, page), findErr, authorErr, checkText(text), b.checkRoom(page, request.Passage)); err != nil {

@@ -140,15 +140,16 @@ func (b *Board) act(c route.Call, form url.Values) (id string, err error) {
 	switch {
 	case form.Has("delete"):
 		err = b.Delete(ctx, by, page, form.Get("delete"))
-	case form.Has("resolve"):
-		_, err = b.Resolve(ctx, by, page, api.ResolveRequest{ID: form.Get("thread"), Resolved: route.IsSet(form.Get("resolve"))})
 	case form.Has("edit"):
 		saved, err = b.Edit(ctx, by, page, api.CommentEdit{ID: form.Get("edit"), Version: form.Get("version"), Text: form.Get("text")})
-	default:
-		saved, err = b.Add(ctx, by, page, api.CommentRequest{
+	case !form.Has("resolve") || tidy(form.Get("text")) != "":
+		saved, err = b.addOnce(ctx, by, page, api.CommentRequest{
 			Text: form.Get("text"), ReplyTo: form.Get("thread"), Author: form.Get("author"),
 			Passage: api.Passage{Quote: form.Get("quote"), Before: form.Get("before"), After: form.Get("after")},
-		})
+		}, form.Get("key"))
+	}
+	if err == nil && form.Has("resolve") { // after the reply, which would open the thread again
+		_, err = b.Resolve(ctx, by, page, api.ResolveRequest{ID: form.Get("thread"), Resolved: route.IsSet(form.Get("resolve"))})
 	}
 	return saved.ID, err
 }

@@ -14,7 +14,7 @@
   const formOf = (thread) => section.querySelector(`[name=thread][value="${CSS.escape(thread)}"]`)?.form;
   const unsent = keepComments(section, formOf);
   const scripts = {}, completed = new WeakSet();
-  let sending = false, putBeside = null;
+  let putBeside = null, isShown = false;
 
   // need loads a script that the section names.
   function need(name) {
@@ -30,7 +30,9 @@
         text === document.activeElement || text.value !== text.defaultValue || quote?.value || text.closest(".change[open]"));
     const focused = document.activeElement, report = section.querySelector("[data-notified]"), about = report?.closest(".said").id;
     const problem = section.querySelector("[data-problem]"), failed = problem?.nextElementSibling;
+    const unfolded = section.querySelectorAll(".thread[open]:has(> summary .badge)"); // resolved, and the reader is looking at them
     section.innerHTML = html; // escaped by the node
+    for (const { dataset } of unfolded) section.querySelector(`[data-thread="${dataset.thread}"]`)?.setAttribute("open", "");
     for (const form of busy) {
       const fresh = formOf(form.elements.thread.value);
       if (fresh) fresh.replaceWith(form); else section.append(form);
@@ -46,22 +48,55 @@
   async function load() {
     const response = await fetch(address, { redirect: "manual" }).catch(() => null);
     const html = await response?.text().catch(() => null);
-    if (response?.ok && html !== null) show(html);
+    if (!response?.ok || html === null) return;
+    show(html);
+    if (isShown) return;
+    isShown = true;
+    await unsent.restore();
+    await mark();
+    showNamed();
+  }
+
+  // showNamed scrolls to the comment that the address names, also in a resolved thread.
+  function showNamed() {
+    const named = location.hash.startsWith("#ui:") && document.getElementById(location.hash.slice(1));
+    if (!named) return;
+    named.closest(".thread")?.setAttribute("open", "");
+    named.scrollIntoView();
+  }
+
+  // keepRest takes a posted text out of its form. The form stays if the writer has typed on.
+  function keepRest(form, posted, html) {
+    const { text, edit, version } = form.elements;
+    unsent.forget(form);
+    if (text.value === posted) return form.remove();
+    if (edit) {
+      const fresh = new DOMParser().parseFromString(html ?? "", "text/html").querySelector(`[name=edit][value="${edit.value}"]`);
+      version.value = fresh?.form.elements.version.value ?? version.value;
+    } else if (text.value.startsWith(posted)) {
+      text.setRangeText("", 0, posted.length);
+    }
+    unsent.keep(form);
+    unsent.note(form, tr("Sent. What you have typed since is not sent yet."));
   }
 
   async function send(form, button) {
-    const response = await sendChange(address, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
+    const posted = form.elements.text?.value;
+    if (posted) unsent.keep(form, posted);
+    const body = new URLSearchParams(new FormData(form, button));
+    body.set("key", form.dataset.key ?? ""); // by which the node knows a comment that is sent again
+    unsent.note(form, tr("Saving …"));
+    const response = await sendChange(address, { method: "POST", body });
     const html = await response?.text().catch(() => null);
+    unsent.note(form, "");
     section.querySelector("[data-problem]")?.remove();
     section.querySelector("[data-notified]")?.remove();
     if (response?.ok) {
-      if (!button?.name) {
-        form.remove();
-        unsent.forget(form);
-      }
+      if (posted) keepRest(form, posted, html);
       if (html === null) load(); else show(html);
       return;
     }
+    if (posted && response) unsent.keep(form, "");
     const answer = new DOMParser().parseFromString(html ?? "", "text/html");
     const gone = response?.status === 404 && tr("this page has been renamed or deleted. Reload it; this browser keeps your text");
     const problem = answer.querySelector("[data-problem]") ??
@@ -219,9 +254,10 @@
   });
   section.addEventListener("submit", (e) => {
     e.preventDefault();
-    if (sending || e.submitter?.name === "delete" && !confirm(tr("Delete this comment?"))) return;
-    sending = true;
-    send(e.target, e.submitter).finally(() => { sending = false; });
+    const form = e.target;
+    if (form.ariaBusy || e.submitter?.name === "delete" && !confirm(tr("Delete this comment?"))) return;
+    form.ariaBusy = "true";
+    send(form, e.submitter).finally(() => { form.ariaBusy = null; });
   });
   document.addEventListener("selectionchange", () => {
     const box = selected()?.range.getBoundingClientRect();
@@ -234,5 +270,6 @@
   wide.addEventListener("change", mark);
   section.before(offer);
   reportSave();
-  load().then(unsent.restore).then(mark).then(() => { if (location.hash.startsWith("#ui:")) document.getElementById(location.hash.slice(1))?.scrollIntoView(); });
+  addEventListener("hashchange", showNamed);
+  load();
 })();

@@ -137,8 +137,14 @@ async function unsentShared(page) {
   async function remindOfDrafts() {
     for (const { key, page: name, naming, sent, went } of await drafts.of().catch(() => [])) {
       if (!sent || went) continue;
-      const title = naming?.title || name;
-      remind(tr("Your edit of %s waits in this browser, because the node has not answered.", title), pagePath(name) + "?edit&draft=" + encodeURIComponent(key));
+      const commented = name.startsWith(drafts.commentsOf("")) && name.slice(drafts.commentsOf("").length);
+      if (commented) {
+        const words = tr("Your comment on %s waits in this browser, because the node has not answered.", commented);
+        remind(words, pagePath(commented) + "#ui:" + key, tr("Show")).id = "ui:waits-" + key;
+      } else {
+        const words = tr("Your edit of %s waits in this browser, because the node has not answered.", naming?.title || name);
+        remind(words, pagePath(name) + "?edit&draft=" + encodeURIComponent(key));
+      }
     }
     if (page && (await unsentShared(page)).length > 0) remind(tr("Some of what you wrote together waits in this browser."), pagePath(page) + "?edit");
   }

@@ -1,5 +1,5 @@
 // Keeps the comments that the reader has begun to write.
-/* global drafts, fieldOf */
+/* global drafts, element, fieldOf */
 "use strict";
 
 /**
@@ -14,22 +14,33 @@ function keepComments(section, formOf) {
   const unwritten = new Map();
   let hasFailed = false;
 
-  /** @param {HTMLFormElement} form */
-  async function keep(form) {
+  /** @param {HTMLFormElement} form @param {string} [sent] is the text that has been sent without an answer, or "". */
+  async function keep(form, sent = form.dataset.sent ?? "") {
+    form.dataset.sent = sent;
     const text = fieldOf(form, "text").value;
     if (text === "") return forget(form);
     const key = form.dataset.key ??= drafts.newKey();
     const about = Object.fromEntries(described.map((name) => [name, fieldOf(form, name)?.value ?? ""]));
-    const draft = { key, page, user, text, about, at: Date.now() };
+    const draft = { key, page, user, text, about, at: Date.now(), sent: sent ? { text: sent } : undefined };
     unwritten.set(key, draft);
     hasFailed = await drafts.put(draft).then(() => false, () => true);
     if (!hasFailed && unwritten.get(key) === draft) unwritten.delete(key);
   }
 
   /** @param {HTMLFormElement} form */
-  async function forget({ dataset: { key = "" } }) {
+  async function forget({ dataset }) {
+    const { key = "" } = dataset;
+    delete dataset.key;
+    delete dataset.sent;
+    document.getElementById("ui:waits-" + key)?.remove(); // the reminder above the page
     unwritten.delete(key);
     await drafts.remove(key).catch(() => {});
+  }
+
+  /** note shows a state beside the buttons of a form. @param {HTMLFormElement} form @param {string} words */
+  function note(form, words) {
+    form.querySelector("[role=status]")?.remove();
+    if (words) form.append(element("small", { role: "status" }, words));
   }
 
   /** reveal opens what a form is folded into. @param {HTMLFormElement} form */
@@ -39,10 +50,11 @@ function keepComments(section, formOf) {
 
   // restore fills the untouched forms. A reply or an edit whose thread is gone becomes a new comment.
   async function restore() {
-    for (const { key, text, about = {} } of await drafts.of(page).catch(() => [])) {
+    for (const { key, text, about = {}, sent } of await drafts.of(page).catch(() => [])) {
       const form = formOf(about.thread) ?? formOf("");
       if (!form || fieldOf(form, "text").value !== fieldOf(form, "text").defaultValue) continue;
-      form.dataset.key = key;
+      Object.assign(form.dataset, { key, sent: sent?.text ?? "" });
+      form.id = "ui:" + key;
       fieldOf(form, "text").value = text;
       reveal(form);
       const quote = form.querySelector("q");
@@ -55,5 +67,5 @@ function keepComments(section, formOf) {
   section.addEventListener("input", ({ target }) => { if (target instanceof HTMLTextAreaElement && target.form) keep(target.form); });
   addEventListener("pagehide", () => unwritten.forEach(drafts.leave));
   addEventListener("beforeunload", (event) => { if (hasFailed && unwritten.size > 0) event.preventDefault(); });
-  return { keep, forget, restore, reveal };
+  return { keep, forget, note, restore, reveal };
 }
