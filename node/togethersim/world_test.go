@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strconv"
 	"strings"
 
@@ -196,10 +195,10 @@ func (w *world) hear(t *tab) {
 
 func (w *world) rescue(t *tab) {
 	w.say("%s is stranded with %q", t.id, t.text())
-	c := coedit.Commit{Draft: t.confirmed, Author: coedit.Writer{Name: t.id}}
-	c.Text, c.Unsaved = t.text(), maps.Clone(c.Unsaved)
+	c := session.Stranded{Commit: coedit.Commit{Draft: t.confirmed, Author: coedit.Writer{Name: t.id}}, Confirmed: &t.confirmed.Text}
+	c.Text = t.text()
 	if len(t.unconfirmed) > 0 {
-		c.Unsaved.Add(coedit.Changes{t.id: {After: t.heard, Last: t.heard + uint64(len(t.unconfirmed))}})
+		c.Own = coedit.Changes{t.id: {After: t.heard, Last: t.heard + uint64(len(t.unconfirmed))}}
 	}
 	before := len(w.all.commits)
 	check(session.Rescue(w.ctx, t.node.pages, t.node.log, c))

@@ -19,6 +19,9 @@ type stranding struct {
 	Ticket string `json:"ticket"`
 	Seq    uint64 `json:"seq"`
 	Text   string `json:"text"`
+	// Confirmed is the text of the ticket.
+	Confirmed *string `json:"confirmed"`
+	Summary   string  `json:"summary"`
 	// Leaves is set if the writer gives up waiting for the host, so that its log is not to be relied on.
 	Leaves bool `json:"leaves"`
 }
@@ -48,7 +51,7 @@ func (s *Service) rescue(c route.Call, q stranding) (rescued, error) {
 			log = r.log
 		}
 	}
-	err = session.Rescue(c.Context(), s.cfg.Pages, log, t.commitOf(q))
+	err = session.Rescue(c.Context(), s.cfg.Pages, log, t.strandedOf(q))
 	switch {
 	case errors.Is(err, coedit.ErrErased):
 		return rescued{Erased: true}, nil
@@ -78,16 +81,16 @@ func (s *Service) nextRoom(ctx context.Context, t ticket) *room {
 	return s.room(t.Session)
 }
 
-// commitOf trusts the tab only with its text and its own changes.
-func (t ticket) commitOf(q stranding) coedit.Commit {
-	unsaved := coedit.Changes{}
-	unsaved.Add(t.Unsaved)
+// strandedOf trusts the tab only with its texts and its own changes.
+func (t ticket) strandedOf(q stranding) session.Stranded {
+	own := coedit.Changes{}
 	if q.Seq > t.Heard {
-		unsaved.Add(coedit.Changes{t.Tab: {After: t.Heard, Last: q.Seq}})
+		own[t.Tab] = coedit.Range{After: t.Heard, Last: q.Seq}
 	}
 	others := slices.DeleteFunc(t.Writers, func(w coedit.Writer) bool { return w == t.By })
-	return coedit.Commit{
-		Draft:  coedit.Draft{Page: t.Page, Base: t.Base, Text: q.Text, Unsaved: unsaved},
-		Author: t.By, CoAuthors: others[:min(len(others), coedit.MaxCoAuthors)],
+	commit := coedit.Commit{
+		Draft:  coedit.Draft{Page: t.Page, Base: t.Base, Text: q.Text, Unsaved: t.Unsaved},
+		Author: t.By, CoAuthors: others[:min(len(others), coedit.MaxCoAuthors)], Summary: q.Summary,
 	}
+	return session.Stranded{Commit: commit, Own: own, Confirmed: q.Confirmed}
 }

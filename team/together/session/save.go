@@ -111,15 +111,40 @@ func (l *Log) Release(ctx context.Context, pages coedit.Pages, next *Log) error 
 	return l.Save(ctx, pages, Saving{})
 }
 
-// Rescue saves the whole text of a stranded tab, unless the page or the log, which may be nil, has all its changes. The
-// confirmed text is no base for a merge: the log that has confirmed it may be lost.
-func Rescue(ctx context.Context, pages coedit.Pages, l *Log, c coedit.Commit) error {
+// Stranded is the whole text of a tab that its session does not continue.
+type Stranded struct {
+	// Commit has the text, and of its changes those that a host has confirmed.
+	coedit.Commit
+	// Own are the changes of the tab that follow those.
+	Own coedit.Changes
+	// Confirmed is the text without Own, if it is known.
+	Confirmed *string
+}
+
+// Rescue saves the text of a stranded tab, unless the page or the log, which may be nil, has all its changes.
+//
+// The confirmed text is no base for a merge: the log that has confirmed it may be lost. It becomes a commit of its own,
+// which shows what the tab shares with the other writers if their version turns out to have its changes.
+func Rescue(ctx context.Context, pages coedit.Pages, l *Log, s Stranded) error {
+	c := s.Commit
+	c.Unsaved = coedit.Changes{}
+	c.Unsaved.Add(s.Unsaved)
+	c.Unsaved.Add(s.Own)
 	if l != nil && l.Holds(c.Unsaved) {
 		return nil
 	}
 	held, err := pages.Holds(c.Draft)
 	if err != nil || held {
 		return err
+	}
+	if s.Confirmed != nil && len(s.Unsaved) > 0 && len(s.Own) > 0 {
+		shared := s.Commit
+		shared.Text, shared.Summary, shared.Quiet = *s.Confirmed, "", true
+		hash, err := pages.Save(ctx, shared)
+		if err != nil {
+			return err
+		}
+		c.Base, c.Unsaved = []storage.Hash{hash}, s.Own
 	}
 	_, err = pages.Save(ctx, c)
 	return err

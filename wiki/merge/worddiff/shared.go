@@ -11,6 +11,9 @@ import (
 // character of a script without spaces counts as half a word.
 const certainAtStart, certainAnywhere = 8, 16
 
+// certainAtSeam is the same for words with which one insertion ends and the other begins: two are enough.
+const certainAtSeam = 4
+
 // run is tokens that two insertions have in common, with their places in each.
 type run struct{ a, b, length int }
 
@@ -50,6 +53,9 @@ func sharedRuns(ctx context.Context, a, b []string, beginsLine bool) ([]run, err
 
 // withoutCoincidence returns the part of a run that is taken for shared. It doubts only the parts of lines at its ends.
 func (r run) withoutCoincidence(a, b []string, beginsLine bool) (run, bool) {
+	if r.isSeam(a, b) && weightOf(a[r.a:r.a+r.length]) >= certainAtSeam {
+		return r, true
+	}
 	continuesBase := r.a == 0 && r.b == 0 && !beginsLine
 	startsLine := startsLineAt(a, r.a) && startsLineAt(b, r.b)
 	firstLine := lineEnd(a[r.a : r.a+r.length])
@@ -69,6 +75,12 @@ func (r run) withoutCoincidence(a, b []string, beginsLine bool) (run, bool) {
 		r.length = max(0, lastLine-1)
 	}
 	return r, weightOf(tokens[:r.length]) > 0
+}
+
+// isSeam reports whether a run has the last words of one insertion, and the first of the other.
+func (r run) isSeam(a, b []string) bool {
+	isBlank := func(tokens []string) bool { return !slices.ContainsFunc(tokens, IsWord) }
+	return isBlank(a[r.a+r.length:]) && isBlank(b[:r.b]) || isBlank(b[r.b+r.length:]) && isBlank(a[:r.a])
 }
 
 func isCutWord(a, b []string) bool {

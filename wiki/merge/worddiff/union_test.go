@@ -22,6 +22,10 @@ func TestUnion(t *testing.T) {
 			UnionTexts{Base: "Notes\n", A: "Notes\n\nThe roof is done. Ann paints.\n- ladder\n", B: "Notes\n\nThe roof is done.\n- ladder\n- nails\n", Share: true},
 			"Notes\n\nThe roof is done. Ann paints.\n- ladder\n- nails\n",
 		},
+		"one types before the shared words, and one behind": {
+			UnionTexts{Base: "Todo:\n", A: "Todo: first call the roofer\n", B: "Todo: call the roofer today\n", Share: true},
+			"Todo: first call the roofer today\n",
+		},
 		"both begin on an empty line": {UnionTexts{Base: "Notes\n", A: "Notes\nroof", B: "Notes\nwall"}, "Notes\nroof\nwall"},
 		"Chinese":                     {UnionTexts{Base: "明天开会\n", A: "明天上午开会\n", B: "明天开会。带电脑\n"}, "明天上午开会。带电脑\n"},
 	} {

@@ -37,7 +37,7 @@ export async function leftDrafts(page) {
 export class Keeper {
   /**
    * @param {string} key
-   * @param {() => {page: string, ticket: string, client: Client}} read
+   * @param {() => {page: string, ticket: string, client: Client, summary: string}} read
    * @param {AbortSignal} ended
    */
   constructor(key, read, ended) {
@@ -56,9 +56,9 @@ export class Keeper {
 
   /** @returns {SharedDraft} */
   current() {
-    const { page, ticket, client } = this.read();
+    const { page, ticket, client, summary } = this.read();
     const { user } = document.body.dataset;
-    return { key: this.key, page: drafts.sharedOf(page), user, text: client.doc.toString(), at: Date.now(), ticket, client: client.store() };
+    return { key: this.key, page: drafts.sharedOf(page), user, text: client.doc.toString(), summary, at: Date.now(), ticket, client: client.store() };
   }
 
   keepSoon() {

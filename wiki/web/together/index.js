@@ -102,7 +102,7 @@ export class Offer {
       /** @type {{body?: {problem: string}}} */
       const { body } = !isOfTab && draft.client.queue.length === 0 ? await ask("commands", { ticket: draft.ticket, command: "release" }, 10) : {};
       if (body?.problem === "") await drafts.remove(draft.key);
-      else if (!this.isShared) await this.enter(draft.key, draft.ticket, Client.restore(draft.client));
+      else if (!this.isShared) await this.enter(draft.key, draft.ticket, Client.restore(draft.client), draft.summary);
     }
   }
 
@@ -282,11 +282,13 @@ export class Offer {
    * @param {string} key
    * @param {string} ticket
    * @param {Client} client
+   * @param {string} [summary]
    */
-  async enter(key, ticket, client) {
+  async enter(key, ticket, client, summary) {
     const { draft, editor } = this.writing;
     if (!await this.keepOwnDraft()) return void this.note(tr("This browser cannot keep your own draft. Save it first, then write together."));
     draft.handOver();
+    if (summary) fieldOf(this.form, "summary").value = summary;
     const shared = client.doc.toString();
     if (shared !== editor.text()) {
       const selection = selectionAfter(editor, changesBetween(editor.text(), shared), -1);

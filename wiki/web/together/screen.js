@@ -48,6 +48,8 @@ export class Screen {
     this.shown = {};
     /** Whether the writer has tried to save while the open question waits. */
     this.isSaveRefused = false;
+    /** What the status line has said about a failed command. It goes with the trouble that has caused it. */
+    this.refusal = "";
     this.menu = this.newMenu();
     form.dataset.shared = ""; // the other scripts now neither save nor keep the text
     for (const bar of ["news", "restored", "unsaved"]) showBar(form, bar, "");
@@ -130,7 +132,16 @@ export class Screen {
     if (session.end === "over") return void this.finish();
     if (!session.merger.question.isOpen) this.isSaveRefused = false;
     this.show("together", session.end ? { words: "" } : this.company());
-    this.show("together-trouble", this.trouble());
+    const trouble = this.trouble(), hadTrouble = !partOf(this.form, "together-trouble").hidden;
+    const isSettled = hadTrouble && (!trouble.words || session.wasRescued);
+    if (isSettled && partOf(this.form, "draft").textContent === this.refusal) say(this.form, "");
+    this.show("together-trouble", trouble);
+  }
+
+  /** @param {string} words */
+  refuse(words) {
+    this.refusal = words;
+    say(this.form, words);
   }
 
   /** @returns {Notice} */
@@ -183,8 +194,9 @@ export class Screen {
   }
 
   whyStranded() {
-    const { failure } = this.session;
+    const { failure, isLeaving } = this.session;
     if (failure) return whyNotSaved(failure);
+    if (isLeaving) return tr("Saving …");
     return tr("The session has gone on without your last changes. Stop typing for a moment, and they are saved beside it.");
   }
 
@@ -194,16 +206,17 @@ export class Screen {
    * @param {string} done
    */
   async command(command, done) {
-    const { body, response, detail } = await this.session.command(command, fieldOf(this.form, "summary").value);
-    if (!body) say(this.form, whyNotSaved({ response, detail }));
-    else say(this.form, body.problem ? explain(body.problem) : done);
+    const { body, response, detail } = await this.session.command(command);
+    if (!body) this.refuse(whyNotSaved({ response, detail }));
+    else if (body.problem) this.refuse(explain(body.problem));
+    else say(this.form, done);
     return body?.problem;
   }
 
   async save() {
     say(this.form, tr("Saving …"));
     if (!await this.writing.ready()) return say(this.form, tr("Not saved yet, because a file is missing. To save without it, save again."));
-    if (!await this.session.isConfirmedSoon()) return say(this.form, tr("Not saved, because your last changes are not confirmed yet."));
+    if (!await this.session.isConfirmedSoon()) return this.refuse(tr("Not saved, because your last changes are not confirmed yet."));
     const problem = await this.command("save", tr("Saved for everybody, %s.", new Date().toLocaleTimeString(localeOfPage())));
     if (problem === "") fieldOf(this.form, "summary").value = "";
   }
@@ -225,12 +238,16 @@ export class Screen {
   /** Done saves. It leaves only once another node or the page has the text, or else the draft stays. */
   async leave(query = "") {
     const { session } = this;
+    say(this.form, tr("Saving …"));
     await this.writing.ready();
-    const isConfirmed = await session.isConfirmedSoon();
-    const problem = isConfirmed ? (await session.command("done", fieldOf(this.form, "summary").value)).body?.problem : undefined;
+    const problem = await session.saveAndLeave();
     const canSave = (problem === undefined || problem === "away") && (!session.end || session.end === "stranded");
     if (canSave) await Promise.race([session.rescue(true), new Promise((done) => setTimeout(done, takeOverAfter / 3))]);
-    if (canSave && session.end !== "over") return say(this.form, whyNotSaved(session.failure ?? { response: null }));
+    if (canSave && session.end !== "over") {
+      if (session.end === "stranded") session.failure ??= { response: null };
+      return say(this.form, ""); // the bar says why, for as long as that is true
+    }
+    this.writing.editor.lock(true);
     session.stop();
     await (problem === "" || canSave ? session.keeper.forget() : session.keeper.leave());
     location.assign(pagePath(session.page) + query);
@@ -241,7 +258,10 @@ export class Screen {
     const { session } = this;
     session.stop();
     this.writing.editor.lock(true);
+    const done = Object.assign(partOf(document, "cancel"), { textContent: tr("Done"), className: "btn go" });
+    done.addEventListener("click", (event) => event.stopImmediatePropagation(), { capture: true }); // a plain link: it discards nothing
     this.form.addEventListener("submit", (event) => this.take(event, async () => {}), { capture: true });
+    say(this.form, "");
     this.show("together-trouble", { words: "" });
     this.show("together", { words: tr("The session has ended. Your text is saved."), action: [tr("Edit again"), () => location.reload()] });
     await session.keeper.forget();

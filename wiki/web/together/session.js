@@ -1,5 +1,5 @@
 // A tab in a session: it sends the writer's changes one at a time, and shows those of the others.
-/* global tabStream */
+/* global fieldOf, tabStream */
 import { Binding } from "./binding.js";
 import { pack, unpack } from "./changes.js";
 import { Client } from "./client.js";
@@ -42,6 +42,7 @@ export class Session {
    */
   constructor(form, editor, { key, page, ticket, client }, onState) {
     this.editor = editor;
+    this.summaryField = fieldOf(form, "summary");
     this.page = page;
     this.ticket = ticket;
     this.onState = onState;
@@ -62,6 +63,8 @@ export class Session {
     this.end = undefined;
     /** @type {Failure | null} Why the text of a stranded tab is not saved, or a merge has failed. */
     this.failure = null;
+    /** Whether it is stranded because the writer has given up waiting for the host. */
+    this.isLeaving = false;
     this.isTooLong = false;
     /** Whether the tab has joined anew, and a conflict that has its text may still be open. */
     this.wasRescued = false;
@@ -82,7 +85,12 @@ export class Session {
     this.ended.signal.addEventListener("abort", () => clearInterval(ticks));
     addEventListener("beforeunload", (event) => this.client.isConfirmed || event.preventDefault(), { signal: this.ended.signal });
     document.addEventListener("visibilitychange", () => this.tick(), { signal: this.ended.signal }); // timers may stop after it
+    this.summaryField.addEventListener("input", () => this.keeper.keepSoon(), { signal: this.ended.signal });
     this.follow();
+  }
+
+  get summary() {
+    return this.summaryField.value;
   }
 
   get client() {
@@ -324,11 +332,24 @@ export class Session {
 
   /**
    * @param {"save" | "unite" | "done" | "take_over"} command
-   * @param {string} [summary]
    * @returns {Promise<Failure & {body?: {problem: Problem}}>}
    */
-  command(command, summary) {
-    return ask("commands", { ticket: this.ticket, command, summary }, 60);
+  command(command) {
+    return ask("commands", { ticket: this.ticket, command, summary: this.summary }, 60);
+  }
+
+  /**
+   * Has the host save, and take the tab out of the session. A writer who types meanwhile enters it again, and leaves at
+   * their next pause. The result is nothing if the host lacks changes, or has not answered.
+   */
+  async saveAndLeave() {
+    while (await this.isConfirmedSoon()) {
+      const problem = (await this.command("done")).body?.problem;
+      if (problem !== "" || this.client.isConfirmed) return problem;
+      this.follow();
+      while (this.isTyping) await sleep(time.tick);
+    }
+    return undefined;
   }
 
   /**
@@ -341,12 +362,14 @@ export class Session {
     this.stream.abort();
     this.merger.close();
     this.end = "stranded";
+    this.isLeaving = leaves;
     while (!this.ended.signal.aborted) {
       if (this.isTyping) {
         await sleep(time.tick);
         continue;
       }
-      const request = { ticket: this.ticket, seq: this.client.freeze(), text: this.binding.watch(), leaves };
+      const { ticket, client, summary } = this;
+      const request = { ticket, seq: client.freeze(), text: this.binding.watch(), confirmed: client.confirmed.toString(), summary, leaves };
       /** @type {Failure & {body?: {erased?: boolean, seat?: Seat}}} */
       const { body, ...failure } = await ask("drafts", request, 30);
       this.failure = body ? null : failure;
