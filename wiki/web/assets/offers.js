@@ -2,8 +2,24 @@
 /* global completeIn, completePeople, dueDateOffers, labelOf, offerOf, typedMention */
 "use strict";
 
-/** completePages offers the pages that match the words after [[. @type {Completer} */
-async function completePages(before, signal) {
+/**
+ * newPageLabel names the choice of a link to a page that does not exist, in both editors. It is "" if a page is called
+ * so, or if the words name a part of a page.
+ * @param {string} words
+ * @param {{path: string, title: string, link: string}[]} pages match the words.
+ */
+function newPageLabel(words, pages) {
+  const isCalled = pages.some(({ path, title, link }) => [path, title, link].some((name) => name.toLowerCase() === words.toLowerCase()));
+  return isCalled || words.includes("#") ? "" : tr("Link to the new page “%s”", words);
+}
+
+/**
+ * completePages offers the pages that match the words after [[, and a new one.
+ * @param {string} before
+ * @param {AbortSignal} signal
+ * @returns {Promise<Offers | null>}
+ */
+async function completePages(before, signal, offersNew = true) {
   const typed = /\[\[([^[\]|#\n]*)$/.exec(before)?.[1];
   if (!typed?.trim()) return null;
   /** @type {{items: {path: string, title: string, link: string}[]}} */
@@ -14,6 +30,8 @@ async function completePages(before, signal) {
     const label = isEmbed ? "" : labelOf(page);
     return { ...offerOf(page), words: label ? page.link + bar + label : page.link };
   });
+  const label = offersNew && !isEmbed && newPageLabel(typed.trim(), items);
+  if (label) offers.push({ label, hint: "", words: typed.trim() });
   return { typed, closer: "]]", offers };
 }
 
@@ -25,7 +43,7 @@ function offerWhileTyping(form, editor) {
     if (words === undefined) return null;
     const typed = "@" + words;
     const people = await completePeople(before, signal).catch(() => null); // dates need no node
-    const pages = await completePages(before.slice(0, -typed.length) + " [[" + words, signal).catch(() => null);
+    const pages = await completePages(before.slice(0, -typed.length) + " [[" + words, signal, false).catch(() => null);
     const dates = dueDateOffers(editor, words);
     const names = (people?.offers ?? []).map((offer) => ({ ...offer, words: "@" + offer.words }));
     const links = (pages?.offers ?? []).map((offer) => ({ ...offer, words: "[[" + offer.words + "]]" }));

@@ -1,5 +1,5 @@
 // The menus that open while typing: blocks behind a slash, pages behind [[, dates, people and pages behind @, and emoji behind a colon.
-/* global labelOf */
+/* global labelOf, newPageLabel */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { labelledLink, wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
@@ -119,8 +119,7 @@ export class Completion {
       surface.offer(matching(isCell ? inCell : blocks, slash[1]), null, () => run(surface.view, replaceTrigger("/", "")));
       if (slash[0] !== words && slash[1] !== "") surface.menu.choose(-1); // in a sentence, it may be a path, and Enter may only end that
     } else if (page) {
-      const choices = await this.findPages(page, "[[");
-      if (choices) surface.openMenu(choices, null);
+      await this.showLinks(page);
     } else if (emoji !== undefined) {
       this.showEmoji(emoji);
       if (!this.wantsEmoji) surface.menu.choose(-1); // it may be a word such as :root
@@ -130,19 +129,28 @@ export class Completion {
   }
 
   /**
-   * Resolves to the choices of pages, or to nothing if a later key has overtaken it.
-   * @param {string} words
+   * @param {import("./pages.js").Suggestion} page
    * @param {string} trigger begins what the link replaces.
    */
-  async findPages(words, trigger) {
+  choiceToLink(page, trigger) {
+    return choiceOf(page, () => run(this.surface.view, replaceTrigger(trigger, decodeTarget(page.link), labelOf(page))));
+  }
+
+  /** @param {string} words are typed behind "[[". */
+  async showLinks(words) {
+    const { surface } = this;
     const pages = await this.finder.find(words);
-    return pages?.map((found) => choiceOf(found, () => run(this.surface.view, replaceTrigger(trigger, decodeTarget(found.link), labelOf(found)))));
+    if (!pages) return;
+    const choices = pages.map((found) => this.choiceToLink(found, "[["));
+    const label = newPageLabel(words, pages);
+    if (label) choices.push({ label, hint: "", pick: () => run(surface.view, replaceTrigger("[[", words)) });
+    surface.openMenu(choices, null);
   }
 
   /** @param {string} words are typed behind "@". */
   async showMentions(words) {
     const { surface, turn } = this;
-    const [people, pages] = await Promise.all([this.people.find(words), words ? this.findPages(words, "@") : []]);
+    const [people, pages] = await Promise.all([this.people.find(words), words ? this.finder.find(words) : []]);
     if (turn !== this.turn || !pages) return;
     const names = (people ?? []).map(({ name, display_name: called, group }) => ({
       label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
@@ -154,7 +162,7 @@ export class Completion {
         date.pick();
       },
     }));
-    surface.openMenu([...dates, ...names, ...pages], null);
+    surface.openMenu([...dates, ...names, ...pages.map((found) => this.choiceToLink(found, "@"))], null);
     // Enter takes a person, or a day that is spelt out. It must not turn an unknown name into a date or a link.
     if (surface.menu.isOpen) surface.menu.choose(names.length > 0 ? dates.length : dates.findIndex((date) => date.isNamed));
   }

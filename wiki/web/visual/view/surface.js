@@ -234,7 +234,8 @@ export class Surface {
       prepare?.();
       this.perform(offer);
     };
-    this.openMenu(offers.map((offer) => ({ label: offer.label, hint: offer.keys, pick: pick(offer) })), button);
+    const hasKeys = !matchMedia("(pointer: coarse)").matches; // a phone's keyboard has no Ctrl
+    this.openMenu(offers.map((offer) => ({ label: offer.label, hint: hasKeys ? offer.keys : "", pick: pick(offer) })), button);
   }
 
   destroy() {
