@@ -161,3 +161,42 @@ func TestBrowserLostAnswerOfNewPage(t *testing.T) {
 		})
 	}
 }
+
+// TestBrowserPhotoWaitsForTitle: a photo that is pasted first goes below the name that the whole title gives.
+func TestBrowserPhotoWaitsForTitle(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := harness.NewNode(t, "elm").Start().AwaitReady()
+		b.visit(n, "/-/new", "New page")
+		b.awaitEditor()
+		b.press("\r")
+		b.pasteScreenshot()
+		b.awaitText("once the page has a title of its own")
+		b.inspectShown("photo-waits-" + b.choice)
+		b.script(`document.querySelector("[name=title]").focus()`)
+		b.press("Boat")
+		b.awaitText("New page: Boat")
+		b.press(" trip")
+		b.click(saveButton)
+		b.await(pageSaved + ` && document.querySelector(".text img")?.naturalWidth > 0`)
+		if got := n.RawText("Boat trip"); !strings.Contains(got, "![[Boat trip/Pasted image ") {
+			t.Errorf("got %q, want a picture below Boat trip", got)
+		}
+	})
+}
+
+func TestBrowserPhotoWaitsForNode(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := harness.NewNode(t, "elm").Start().AwaitReady()
+		n.MustPut("Trip", "one\n")
+		b.editor(n, "Trip")
+		b.write("one", "Our boat")
+		n.Kill()
+		b.pasteScreenshot()
+		b.awaitText("once the node answers")
+		b.click(saveButton)
+		n.Start().AwaitReady()
+		b.await(pageSaved + ` && document.querySelector(".text img")?.naturalWidth > 0`)
+	})
+}

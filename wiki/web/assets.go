@@ -39,8 +39,8 @@ func partsOf(file string) []string {
 		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
 	case "wiki.js":
 		return []string{
-			"messages.js", "focus.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js",
-			"tree.js", "arrange.js", "favourites.js", "reading.js", "drawings.js", "login.js", "mentions.js", "figures.js", "team.js",
+			"messages.js", "focus.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", "tasks.js", file, "search.js",
+			"offline.js", "tree.js", "arrange.js", "favourites.js", "reading.js", "drawings.js", "login.js", "mentions.js", "figures.js", "team.js",
 			"unsent.js", "comments.js",
 		}
 	case "style.css":
@@ -58,7 +58,7 @@ func partsOf(file string) []string {
 	case "editor.js":
 		return append(partsOf("writing.js"),
 			"complete.js", "offers.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js",
-			"threads.js", "dialog.js", "due.js", "openforms.js", "join.js", "transfer.js", file)
+			"threads.js", "dialog.js", "due.js", "openforms.js", "join.js", "transfer.js", "sendfile.js", file)
 	}
 	return []string{file}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/proposal"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -146,32 +147,47 @@ func (s Saver) repeatsStarter(r *http.Request, e page.Edit) bool {
 // Tick saves a click on a checkbox of a task list. The form f gives the task's position in the text and its new state;
 // e names the page, the author and, in e.Base, the version that the reader saw.
 //
-// The position refers to the text that the reader saw, which may no longer be the newest. So Tick changes the text of
-// e.Base, and lets the save merge the result with later edits. It answers 204 No Content. Unless there was a merge,
-// which may have moved the positions, the header Erwik-Base gives the base for the next click.
+// The position refers to the text that the reader saw, which may no longer be the newest. Tick answers 204 No Content.
+// If that text was the newest, the header Erwik-Base gives the base for the next click. Otherwise the old base still
+// serves, since the positions of a newer text may differ.
 func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
+	errNoTask := api.BadRequest("task", "it is none of this page; reload the page")
+	errChanged := api.BadRequest("task", "the page has changed; reload it")
 	at, err := strconv.Atoi(f.Values.Get("task"))
 	if err != nil || len(e.Base) == 0 {
-		return api.BadRequest("task", "it is none of this page; reload the page")
+		return errNoTask
 	}
 	p, err := remotepage.Read(s.wiki, nil, r, f.Name)
 	if err != nil {
 		return err
 	}
-	text := p.Text
-	if !slices.Equal(p.Heads, e.Base) { // another user has edited the page
+	seen, isOutdated := p.Text, !slices.Equal(p.Heads, e.Base)
+	if isOutdated {
 		if len(e.Base) > 1 { // no revision holds the text that the reader saw
-			return api.BadRequest("task", "the page has changed; reload it")
+			return errChanged
 		}
-		if _, text, err = s.wiki.Pages.Revision(f.Name, e.Base[0]); err != nil {
+		if _, seen, err = s.wiki.Pages.Revision(f.Name, e.Base[0]); err != nil {
 			return err
 		}
 	}
 	e.Ask = true
 	done := f.Values.Get("done") != ""
 	var ok bool
-	if e.Text, ok = markdown.Tick(text, at, done); !ok {
-		return api.BadRequest("task", "it is none of this page; reload the page")
+	if e.Text, ok = markdown.Tick(seen, at, done); !ok {
+		return errNoTask
+	}
+	// The box may have had the wanted state in the old text, and another since, as after the reader's last click. So the
+	// click is merged as a change from the opposite state. The save could only do that if it is a change of the old text.
+	if isOutdated && slices.Equal(e.Text, seen) {
+		opposite, _ := markdown.Tick(seen, at, !done)
+		merged, err := blockmerge.Merge(r.Context(), string(opposite), string(e.Text), string(p.Text))
+		if err != nil {
+			return err
+		}
+		if !p.Live || p.Conflict || !merged.Clean() {
+			return errChanged
+		}
+		e.Text, e.Base = []byte(merged.Text()), p.Heads
 	}
 	if e.Summary == "" {
 		e.Summary = "ticked a task"
@@ -183,7 +199,7 @@ func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form
 	if err != nil {
 		return err
 	}
-	if !saved.Merged { // otherwise the places in the text have moved
+	if !isOutdated && !saved.Merged {
 		w.Header().Set("Erwik-Base", layout.JoinBase(saved.Heads))
 	}
 	w.WriteHeader(http.StatusNoContent)

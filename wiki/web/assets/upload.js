@@ -1,7 +1,6 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
-/* global askForName, button, checkUpload, drawings, editedPage, element, fieldOf, isLongUpload, namingOf, pagePath, partOf, reasonOf, say */
-/* global post, sendChange, sendLong, showBar, showError, whyFailed */
+/* global askForName, drawings, editedPage, element, fieldOf, fileSender, namingOf, pagePath, say, showError */
 "use strict";
 
 /** @typedef {{path: string, link: string, commit: string, replaces: boolean, isShown: boolean}} Uploaded */
@@ -23,67 +22,17 @@
  * @returns {Uploads}
  */
 function acceptFiles(form, editor, mark, fail) {
-  const mostTries = 6, patience = 10000;
-  const hasTransfers = typeof sendLong === "function"; // the offline editor, which every reader fetches, does without
   /** @type {Promise<unknown>} */
   let last = Promise.resolve();
   let failures = 0;
+  /** @type {Uploads["send"]} */
+  const upload = typeof fileSender === "function" ?
+    fileSender(form, editor, { now, presentFolder, refuse, countFailure: () => { failures++; } }) :
+    async (file) => refuse(file, tr("files cannot be added offline."));
 
   function now() {
     const time = new Date();
     return new Date(time.getTime() - time.getTimezoneOffset() * 60000).toISOString().slice(0, 19).replace(/\D/g, "");
-  }
-
-  /** nameOf returns the name and the ending of a file. Browsers call all pasted pictures image.png. @param {File} file @param {boolean} isPasted */
-  function nameOf({ name }, isPasted) {
-    const dot = name.lastIndexOf("."), end = dot > 0 ? dot : name.length;
-    if (isPasted && /^image(-\d+)?\.\w+$/.test(name)) return ["Pasted image " + now() + name.slice("image".length, end), name.slice(end)];
-    return [name.slice(0, end).replace(/^\.+/, ""), name.slice(end)];
-  }
-
-  /**
-   * ask resolves to the value of the button that the writer presses, or to "" if the file is not to be uploaded.
-   * @param {string} words
-   * @param {string[][]} choices are values with their labels.
-   * @returns {Promise<string>}
-   */
-  async function ask(words, choices) {
-    say(form, "");
-    const choice = await new Promise((chosen) => {
-      const buttons = [...choices, ["", tr("Cancel")]].map(([value, label]) => button(label, () => chosen(value)));
-      showBar(form, "file-question", words, ...buttons);
-      partOf(form, "file-question").scrollIntoView({ block: "nearest" });
-    });
-    showBar(form, "file-question", "");
-    return choice;
-  }
-
-  /** @param {File} file */
-  function askToKeepPosition(file) {
-    return ask(tr("%s has a GPS position, which erwik cannot remove from this file.", file.name), [["keep", tr("Keep the position")]]);
-  }
-
-  /** @param {string} path */
-  function askToReplace(path) {
-    const words = tr("%s exists already. If you replace it, all who may read that file get the new version at once, on every page that shows it. Its history keeps the old one.", path);
-    return ask(words, [["replace", tr("Replace")], ["both", tr("Keep both")]]);
-  }
-
-  /**
-   * shownElsewhere resolves to the one file of a name that the text shows, if that is not below the page. Imported pages have such files.
-   * @param {string} name
-   */
-  async function shownElsewhere(name) {
-    const text = editor.text(), files = "/-/files/";
-    if (![name, encodeURI(name)].some((spelling) => text.includes(spelling))) return "";
-    const { body } = await post("preview", { path: editedPage(), text }, AbortSignal.timeout(patience));
-    const preview = new DOMParser().parseFromString(body?.html ?? "", "text/html"), paths = new Set();
-    for (const shown of preview.querySelectorAll(`img[src^="${files}"], .attached > [href^="${files}"]`)) {
-      const [address] = (shown.getAttribute("src") ?? shown.getAttribute("href") ?? "").split(/[?#]/);
-      const path = decodeURIComponent(address.slice(files.length));
-      if (path.split("/").at(-1) === name) paths.add(path);
-    }
-    return paths.size === 1 && !paths.has(form.dataset.uploads + name) ? String([...paths][0]) : "";
   }
 
   /** fixName resolves to the folder for the files of a new page, whose name then stays. It is "" while the title gives none. */
@@ -93,81 +42,9 @@ function acceptFiles(form, editor, mark, fail) {
     return folder;
   }
 
-  /**
-   * upload sends a file. If there is another one of its name, it gets a new name, unless the writer has it replace that.
-   * @param {File} file
-   * @param {boolean} isPasted means that nobody has chosen its name, so it replaces nothing.
-   * @returns {Promise<Uploaded | null>}
-   */
-  async function upload(file, isPasted) {
-    const [name, ending] = nameOf(file, isPasted);
-    const shown = isPasted ? "" : await shownElsewhere(name + ending);
-    const aboutShown = shown ? await askToReplace(shown) : "both";
-    if (!aboutShown) return null;
-    let gps = "", base = aboutShown === "replace" ? "current" : "", tries = 1;
-    for (;;) {
-      const folder = await presentFolder();
-      if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
-      if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
-      const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-      const isShown = base === "current", path = isShown ? shown : folder + name + suffix + ending;
-      const query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, base, follow: "true" });
-      say(form, tr("Uploading %s …", path));
-      const { response, isCancelled } = await put(file, path, query);
-      if (isCancelled) return cancelled(file);
-      const about = await response?.json().catch(() => null);
-      if (response?.status === 409 && tries < mostTries && !isShown) {
-        const choice = tries === 1 && !isPasted && about?.heads ? await askToReplace(path) : "both";
-        if (!choice) return null;
-        base = choice === "replace" ? about.heads.join() : "";
-        if (choice === "both") tries++;
-      } else if (about?.code === "gps_stays") {
-        gps = await askToKeepPosition(file);
-        if (!gps) return null;
-      } else if (response?.ok && about) {
-        sayUploaded(about, response.headers.get("Erwik-Warning"));
-        return { ...about, replaces: base !== "", isShown };
-      } else {
-        return refuse(file, whyFailed(response?.ok ? null : response, hasTransfers ? reasonOf(about) : about?.detail));
-      }
-    }
-  }
-
-  /** @param {{path: string, gps_removed?: boolean, redirects?: {pages?: string[]}}} saved @param {string | null} warning */
-  function sayUploaded({ path, gps_removed: lostPosition, redirects }, warning) {
-    const redirected = redirects?.pages?.join(", ");
-    if (warning) say(form, tr("Uploaded %s.", path) + " (" + decodeURIComponent(warning) + ")");
-    else if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", path, redirected));
-    else if (lostPosition) say(form, tr("Uploaded %s without its GPS position.", path));
-    else say(form, tr("Uploaded %s.", path));
-  }
-
   /** isNamed reports whether the text has a link to a file or embeds it, also by its short name. @param {Uploaded} file */
   function isNamed({ link }) {
     return [link, link.slice(link.lastIndexOf("/") + 1)].some((name) => editor.text().includes("[[" + name));
-  }
-
-  /**
-   * put sends a file under one name.
-   * @param {File} file
-   * @param {string} path
-   * @param {URLSearchParams} query
-   * @returns {Promise<{response: Response | null, isCancelled?: boolean}>}
-   */
-  async function put(file, path, query) {
-    const address = "/-/files" + pagePath(path) + "?" + query;
-    const options = { method: "PUT", body: file };
-    if (!hasTransfers || !isLongUpload(file)) return { response: await sendChange(address, options) };
-    const checked = await checkUpload(address, new URLSearchParams(query), file);
-    if (checked?.status !== 204) return { response: checked };
-    return sendLong(address, options, partOf(form, "transfer"), file.name);
-  }
-
-  /** cancelled also stops a save that has been waiting for the file. @param {File} file */
-  function cancelled(file) {
-    failures++;
-    say(form, tr("The upload of %s was cancelled.", file.name));
-    return null;
   }
 
   /** @param {File} file @param {string} why */

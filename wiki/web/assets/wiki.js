@@ -3,7 +3,6 @@
 
 (function () {
   const page = document.body.dataset.page;
-  let ticked = 0; // when the reader ticked a task, which is no news
   if (document.body.dataset.from) drafts.move(document.body.dataset.from, page).catch(() => {}); // storage may be switched off
   if (page && !document.querySelector("[data-editor]")) reader(page);
   document.querySelectorAll("[data-live]").forEach(live);
@@ -38,9 +37,9 @@
 
   // enrich adds to the text what needs scripts.
   function enrich() {
+    tasks.enable();
     copyButtons();
     headingLinks();
-    tasks();
     wholeWords();
     for (const cell of document.querySelectorAll(".text td")) cell.classList.toggle("long", cell.textContent.length > 50);
     for (const box of document.querySelectorAll("main pre, .text table")) {
@@ -104,40 +103,6 @@
       link.ariaLabel = tr("Link to this part");
       heading.append(link);
     }
-  }
-
-  // tasks lets readers tick the task items of the page.
-  function tasks() {
-    const text = document.querySelector("[data-tasks]");
-    if (!text) return;
-    for (const box of text.querySelectorAll("li > input[value], li > p > input[value]")) {
-      if (box.closest(".embed")) continue;
-      box.disabled = false;
-      box.ariaLabel = wordsAfter(box);
-      box.addEventListener("change", async () => {
-        ticked = Date.now();
-        const body = new URLSearchParams({ action: "task", task: box.value, done: box.checked ? "1" : "", base: text.dataset.tasks });
-        const answer = await sendChange(location.pathname, { method: "POST", body });
-        if (answer && answer.ok) {
-          if (answer.headers.has("Erwik-Base")) text.dataset.tasks = answer.headers.get("Erwik-Base");
-          else location.reload(); // it was merged with an edit of somebody else
-          return;
-        }
-        box.checked = !box.checked;
-        const news = document.querySelector("[data-news]");
-        const outdated = [400, 409].includes(answer?.status);
-        news.textContent = tr("Not saved: %s", whyFailed(answer, outdated && tr("somebody changed this task. Reload the page")));
-        news.hidden = false;
-        news.scrollIntoView({ block: "center" });
-      });
-    }
-  }
-
-  // wordsAfter returns the words of a task, without its subtasks.
-  function wordsAfter(box) {
-    let words = "";
-    for (let part = box.nextSibling; part && !/^(UL|OL|P|PRE|DIV|BLOCKQUOTE)$/.test(part.nodeName); part = part.nextSibling) words += part.textContent;
-    return words.trim() || tr("Done");
   }
 
   // cancelled offers to continue an edit that the reader has just cancelled.
@@ -241,26 +206,38 @@
         if (!all) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);
       }).catch(() => {});
     }
-    document.addEventListener("wiki:change", ({ detail }) => { if (detail.page === page && detail.commit !== commit) showChange(); });
+    document.addEventListener("wiki:change", ({ detail }) => {
+      if (detail.page !== page || detail.commit === commit) return;
+      if (document.querySelector("[data-tasks]")) catchUp(); // the reader's own ticks are no news
+      else showChange();
+    });
+    document.addEventListener("wiki:ticked", catchUp);
     document.addEventListener("wiki:open", catchUp, { once: true }); // the page is older than its first stream
     document.addEventListener("wiki:missed", catchUp);
 
     // catchUp compares the heads of the page, unless the reader has chosen a revision, or has an offline copy.
     async function catchUp() {
       const text = document.querySelector("[data-heads]");
-      if (!text || location.search || "offline" in document.body.dataset) return;
+      if (!text || location.search && !text.dataset.tasks || "offline" in document.body.dataset) return;
       const now = await lookUp().catch(() => ({}));
       const shown = text.dataset.tasks ?? text.dataset.heads; // the first follows the reader's ticks
       const hasChanged = now.heads ? now.heads.join(" ") !== shown : now.status === 404 || now.code === "moved";
       if (hasChanged && text.isConnected) showChange();
     }
 
-    function showChange() {
-      const article = document.querySelector("article");
-      if (!article || Date.now() - ticked < 3000) return;
-      const isInUse = article.contains(document.activeElement) || article.querySelector("[aria-sort]") || !getSelection().isCollapsed;
-      if (location.search || scrollY > 200 || isInUse) offer();
-      else renew().catch(offer);
+    // showChange waits for the reader's ticks, after which the heads are compared again.
+    async function showChange() {
+      const article = document.querySelector("article"), ticked = article?.querySelector("[data-tasks]"), shown = ticked?.dataset.tasks;
+      if (!article || tasks.areSaving()) return;
+      const isInUse = () => location.search || scrollY > 200 || document.activeElement.closest("article") ||
+        document.querySelector("article [aria-sort]") || !getSelection().isCollapsed;
+      if (isInUse() && !ticked) return offer();
+      const html = await fetch(location.pathname).then((answer) => answer.ok ? answer.text() : "").catch(() => "");
+      if (tasks.areSaving()) return;
+      if (ticked?.dataset.tasks !== shown) return catchUp(); // this answer may be older than the shown ticks
+      const fresh = new DOMParser().parseFromString(html, "text/html");
+      if (!isInUse() && fresh.querySelector("article")) renew(fresh);
+      else if (!tasks.takeFrom(fresh)) offer();
     }
 
     // offer leaves the text as it is, because the reader is busy with it.
@@ -273,11 +250,8 @@
     }
 
     // renew shows the new text in place.
-    async function renew() {
-      const answer = await fetch(location.pathname);
-      const fresh = new DOMParser().parseFromString(await answer.text(), "text/html"), text = fresh.querySelector("article");
-      if (!answer.ok || !text) throw new Error("the page is gone");
-      const article = document.querySelector("article"); // only now, since another call may have replaced it
+    function renew(fresh) {
+      const article = document.querySelector("article"), text = fresh.querySelector("article");
       const folded = Array.from(article.querySelectorAll("details"), (d) => d.open);
       article.replaceWith(text);
       text.querySelectorAll("details").forEach((d, i) => { d.open = folded[i] ?? d.open; });
