@@ -2,9 +2,11 @@ package api
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/textfragment"
 )
 
 // InboxItem is an activity that concerns a user. The last change of a page also stands for the earlier ones, back to
@@ -12,6 +14,8 @@ import (
 type InboxItem struct {
 	Activity
 	Read bool `json:"read"`
+	// Reader is the login of the user whose inbox has the item.
+	Reader string `json:"-"`
 	// The rest is set only for changes.
 	Since        string   `json:"since,omitempty"`         // the ID of the first change that the item stands for
 	Writers      []Writer `json:"writers,omitempty"`       // of all those changes, the last one first
@@ -28,6 +32,9 @@ type Writer struct {
 // Path returns the address that shows all that an item stands for.
 func (i InboxItem) Path() string {
 	path := i.Activity.Path()
+	if at := i.mentionAt(); at >= 0 {
+		return textfragment.Append(path, i.Text, at, at+1)
+	}
 	if i.MovedPages > 0 && i.Kind == PageChanged { // no text has changed
 		path, _, _ = strings.Cut(path, "?")
 	}
@@ -36,6 +43,21 @@ func (i InboxItem) Path() string {
 	}
 	return path + "&since=" + i.Since
 }
+
+// mentionAt returns where the excerpt of a page names the reader, or else anybody, such as their group; or -1.
+func (i InboxItem) mentionAt() int {
+	if i.Kind != PageMentioned {
+		return -1
+	}
+	own := regexp.MustCompile(`(?i)@` + regexp.QuoteMeta(i.Reader) + `($|[^\pL\pN])`)
+	if found := own.FindStringIndex(i.Text); found != nil {
+		return found[0]
+	}
+	return strings.IndexByte(i.Text, '@')
+}
+
+// Key tells the item from all others. Its ID does not: a change and a mention in it have that of one commit.
+func (i InboxItem) Key() string { return i.Kind + ":" + i.ID }
 
 // Names says what lists call pages and users.
 type Names interface {

@@ -219,7 +219,7 @@ func (a Activity) HeadlineIn(lang i18n.Language, user string) string {
 
 // ReadRequest marks items of the inbox as read.
 type ReadRequest struct {
-	IDs []string `json:"ids" jsonschema:"required"`
+	IDs []string `json:"ids" jsonschema:"required"` // each is the ID of items, or [InboxItem.Key]
 }
 
 // Watches lists the pages and folders that a user watches, and counts the unread items of the inbox.

@@ -2,7 +2,6 @@ package watch
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
@@ -14,7 +13,8 @@ type inbox struct {
 	api.Watches
 	User    string
 	Entries []api.InboxItem
-	IsFull  bool // so older changes may have left it
+	IsFull  bool           // so older changes may have left it
+	all     []api.Activity // from which the entries were chosen, the newest first
 	// ends are the other marks without which entries would be unread, or reach back to what has been read.
 	ends []string
 	// rivals has the marks of the changes that an entry stands for, but that its own mark would not cover, by its ID.
@@ -26,11 +26,15 @@ func (l *Lists) inbox(by authz.Principal) (inbox, error) {
 	if err != nil {
 		return inbox{}, err
 	}
+	return l.inboxBy(by, interest)
+}
+
+func (l *Lists) inboxBy(by authz.Principal, interest interest) (inbox, error) {
 	items, all, err := l.entries(by, interest)
 	if err != nil {
 		return inbox{}, err
 	}
-	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items, rivals: map[string][]string{}}
+	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items, all: all, rivals: map[string][]string{}}
 	box.IsFull = len(items) >= inboxLength
 	err = l.addEarlier(by, interest, all, &box)
 	return box, err
@@ -69,7 +73,7 @@ func (l *Lists) entries(by authz.Principal, i interest) (items []api.InboxItem, 
 	}
 	personal, err := l.personal(by)
 	for _, p := range personal {
-		if !p.Read && !slices.ContainsFunc(items, func(item api.InboxItem) bool { return item.ID == p.ID }) {
+		if !p.Read && !slices.ContainsFunc(items, func(item api.InboxItem) bool { return item.Key() == p.Key() }) {
 			items = append(items, p)
 		}
 	}
@@ -89,18 +93,22 @@ func (l *Lists) items(by authz.Principal, i interest) (items []api.InboxItem, al
 	if err != nil {
 		return nil, nil, err
 	}
-	read, err := l.marks.read(by.User, api.Map(activities, func(a api.Activity) string { return markOf(a.ID) }))
+	var asked []string
+	for _, a := range activities {
+		asked = append(asked, marksOf(a)...)
+	}
+	marked, err := l.marks.read(by.User, asked)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, a := range activities {
-		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)], Moved: a.MovedPages})
+		items = append(items, api.InboxItem{Activity: a, Read: isRead(a, marked), Moved: a.MovedPages})
 	}
 	if err := l.showMissed(by, i, all, items); err != nil {
 		return nil, nil, err
 	}
 	for at, item := range items {
-		items[at].DisplayName = l.wiki.DisplayName(item.User)
+		items[at].DisplayName, items[at].Reader = l.wiki.DisplayName(item.User), by.Name
 	}
 	return items, all, nil
 }
@@ -124,7 +132,7 @@ func (l *Lists) candidates(by authz.Principal, i interest) ([]api.Activity, erro
 	all, err := l.wiki.Activities(api.ActivityQuery{
 		User: by.User, Folders: i.since, Most: inboxLength,
 		Wanted: func(a api.Activity) bool {
-			return i.mayConcern(a) && by.CanRead(a.Page) && !slices.ContainsFunc(a.WrittenAt, isHidden)
+			return (i.until == 0 || a.Arrival <= i.until) && i.mayConcern(a) && by.CanRead(a.Page) && !slices.ContainsFunc(a.WrittenAt, isHidden)
 		},
 	})
 	if err != nil {
@@ -165,37 +173,4 @@ func (l *Lists) newest(by authz.Principal, i interest, all []api.Activity) (kept
 		kept = append(kept, a)
 	}
 	return kept, nil
-}
-
-// markRead ignores IDs that are neither in the inbox nor among the personal items.
-func (l *Lists) markRead(ctx context.Context, by authz.Principal, ids []string) error {
-	l.marking.Lock()
-	defer l.marking.Unlock()
-	box, err := l.inbox(by)
-	if err != nil {
-		return err
-	}
-	personal, err := l.personal(by)
-	if err != nil {
-		return err
-	}
-	var fresh []string
-	needed := map[string]bool{}
-	for _, mark := range box.ends {
-		needed[mark] = true
-	}
-	for _, item := range slices.Concat(box.Entries, personal) {
-		if needed[markOf(item.ID)] {
-			continue
-		}
-		needed[markOf(item.ID)] = true
-		if !item.Read && slices.Contains(ids, item.ID) {
-			fresh = append(fresh, markOf(item.ID))
-			fresh = append(fresh, box.rivals[item.ID]...)
-		}
-	}
-	if len(fresh) == 0 {
-		return nil
-	}
-	return l.marks.add(ctx, by.User, fresh, needed)
 }

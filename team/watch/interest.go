@@ -75,6 +75,7 @@ type interest struct {
 	user  string
 	since map[string]api.Moment // by present name
 	ever  map[string]api.Moment // the same, with former names
+	until uint64                // leaves out what has arrived later, unless it is 0
 }
 
 func (l *Lists) interestOf(user string) (interest, error) {
@@ -86,7 +87,7 @@ func (l *Lists) interestOf(user string) (interest, error) {
 	if err != nil {
 		return interest{}, err
 	}
-	i := interest{user, map[string]api.Moment{}, map[string]api.Moment{}}
+	i := interest{user: user, since: map[string]api.Moment{}, ever: map[string]api.Moment{}}
 	for _, w := range slices.Concat(watches, created) {
 		present, former, err := l.namesOf(w.watch)
 		if err != nil {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/lib/textfragment"
 )
 
 const (
@@ -46,7 +48,7 @@ func parse(text string) (q query, err error) {
 	if len(text) > maxQuery {
 		return q, fmt.Errorf("%w: it has %d bytes, and may have %d", ErrTooLong, len(text), maxQuery)
 	}
-	for text = strings.TrimLeftFunc(strings.TrimSpace(text), endsWord); text != ""; text = strings.TrimLeftFunc(text, endsWord) {
+	for text = strings.TrimLeftFunc(strings.TrimSpace(text), textfragment.EndsWord); text != ""; text = strings.TrimLeftFunc(text, textfragment.EndsWord) {
 		var p part
 		if p, text = cutPart(text); len(p.terms) > 0 || p.filter != "" && p.value != "" {
 			q.parts = append(q.parts, p)
@@ -66,11 +68,6 @@ func parse(text string) (q query, err error) {
 	return q, nil
 }
 
-// endsWord reports spaces, and the punctuation that Chinese and Japanese have in their place.
-func endsWord(r rune) bool {
-	return unicode.IsSpace(r) || strings.ContainsRune("，、。；？！", r)
-}
-
 // cutPart reads the first part of a query that does not begin with a space.
 func cutPart(text string) (p part, rest string) {
 	whole := text
@@ -83,7 +80,7 @@ func cutPart(text string) (p part, rest string) {
 	if text, p.phrase = strings.CutPrefix(text, `"`); p.phrase {
 		p.value, rest, _ = strings.Cut(text, `"`)
 	} else {
-		ends := endsWord
+		ends := textfragment.EndsWord
 		if p.filter != "" { // the name of a folder may have punctuation
 			ends = unicode.IsSpace
 		}
@@ -118,7 +115,7 @@ func WithFolders(text string, present func(folder string) string) string {
 	}
 	var b strings.Builder
 	for rest := text; rest != ""; {
-		begin := strings.TrimLeftFunc(rest, endsWord)
+		begin := strings.TrimLeftFunc(rest, textfragment.EndsWord)
 		b.WriteString(rest[:len(rest)-len(begin)])
 		p, after := cutPart(begin)
 		written := begin[:len(begin)-len(after)]

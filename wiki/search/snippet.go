@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/textfragment"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -194,7 +195,7 @@ func (m marker) excerpt(name page.Name, s shown) (snippet, address string) {
 	text, unseen, _ := strings.Cut(s.text, endOfWords)
 	best, address := m.snippet(text), markdown.URL(string(name))
 	if best.parts&^m.partsIn(name.Title(), s.title) != 0 {
-		return best.html, withTextFragment(address, text, best.first)
+		return best.html, textfragment.Append(address, text, best.first.from, best.first.to)
 	}
 	if best.found() || m.wanted == 0 || m.snippet(name.Title()+"\n"+s.title).found() {
 		return best.html, address
