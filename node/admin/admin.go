@@ -36,6 +36,7 @@ type Screens struct {
 
 	BackupPlan    backup.Plan
 	Backups       func() backup.Status
+	RequestBackup func()
 	SwitchBackups func(on bool) error // nil if the operator decides
 
 	Outside  route.Outside
@@ -77,7 +78,7 @@ func (s *Screens) Routes() []route.Route {
 	return []route.Route{
 		row("GET", "/-/admin", "Shows who can get in, the copies, the disk, and what needs doing.", s.showOverview),
 		row("GET", backupsPath, "Shows the scheduled backups of the node.", s.showBackups),
-		row("POST", backupsPath, "Switches the daily backups of the node on or off.", s.switchBackups),
+		row("POST", backupsPath, "Has a backup written now, or switches the daily backups of the node on or off.", s.switchBackups),
 		row("GET", "/-/admin/export", "Offers all pages and files.", s.showExport),
 		row("GET", "/-/admin/mail", "Shows whether the node sends mail.", s.showMail),
 		row("POST", "/-/admin/mail", "Shows the commands that set up mail, and changes nothing.", s.showMailCommands),

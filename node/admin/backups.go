@@ -38,6 +38,11 @@ func (s *Screens) switchBackups(c route.Call) error {
 	if err != nil {
 		return err
 	}
+	if form.Has("now") && !s.Hosted {
+		s.RequestBackup() // the screen says if it takes none
+		c.Redirect(backupsPath)
+		return nil
+	}
 	if s.SwitchBackups == nil {
 		return api.Refuse(http.StatusConflict, "operator", "ask whoever runs it", "the operator decides about the backups of this node")
 	}

@@ -80,6 +80,9 @@ type Status struct {
 	Bytes      int64     // of the files of All
 	Off        bool      // no backups are written or removed
 	SharesDisk bool      // the directory is known to be on the file system of the data
+	Files      []File    // All, the newest first
+	// IsRequested says that a backup which an admin has asked for is not finished. See [Schedule.Request].
+	IsRequested, TakesRequest bool
 
 	lackingVolumes []storage.BackupItem // of this host, in Last
 	remade         bool                 // the directory had vanished; see vanished.go
@@ -105,12 +108,14 @@ type Schedule struct {
 	lastBegun atomic.Pointer[time.Time]
 	claim     atomic.Pointer[diskspace.Claim]
 
-	mu         sync.Mutex
-	status     Status
-	off        bool
-	switchedOn time.Time         // zero unless that has happened since the start
-	others     map[string]stored // the newest backup of each other node
-	setup      map[SetupStep]setupProgress
+	mu          sync.Mutex
+	status      Status
+	off         bool
+	requests    []time.Time // within the last interval
+	isRequested bool
+	switchedOn  time.Time         // zero unless that has happened since the start
+	others      map[string]stored // the newest backup of each other node
+	setup       map[SetupStep]setupProgress
 }
 
 // Start begins with a backup, unless the directory has a recent one, or the node lacks the wiki.
@@ -136,7 +141,7 @@ func (s *Schedule) Switch(on bool) {
 	if on && s.off {
 		s.switchedOn = time.Now()
 	}
-	s.off = !on
+	s.off, s.isRequested = !on, s.isRequested && on
 	s.wake.Notify()
 }
 
@@ -166,7 +171,11 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
 		return time.Second
 	}
-	isDue := !time.Now().Truncate(time.Second).Before(s.dueAfter(earlier))
+	now := time.Now().Truncate(time.Second)
+	if status.IsRequested && !now.After(status.Last.Time) { // the names of backups differ by their seconds
+		return time.Second
+	}
+	isDue := status.IsRequested || !now.Before(s.dueAfter(earlier))
 	if err == nil {
 		s.yieldToFiles(ctx, &status, isDue)
 		earlier = status.All
@@ -186,6 +195,9 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	}
 	status.Failure = err
 	s.report(status)
+	if status.IsRequested {
+		s.endRequest()
+	}
 	if err != nil && ctx.Err() == nil {
 		s.cfg.Logger.Error("backup failed", "err", err)
 		return min(retryAfter, s.cfg.Every)
@@ -213,6 +225,7 @@ func (s *Schedule) sharesDisk() bool {
 func (s *Schedule) copying() bool { return s.cfg.Copying != nil && s.cfg.Copying() }
 
 func (s *Schedule) report(status Status) {
+	status.Files = s.filesOf(status.All)
 	status.Bytes, status.lackingVolumes = s.sizeOf(status.All...), s.lackingVolumes(status.Last)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -230,7 +243,7 @@ func (s *Schedule) Status() Status {
 	if s.switchedOn.After(due) {
 		due = s.switchedOn
 	}
-	status.Off = s.off
+	status.Off, status.IsRequested, status.TakesRequest = s.off, s.isRequested, s.takesRequest()
 	status.Overdue = due.Add(max(s.cfg.Every/2, leastGrace))
 	return status
 }

@@ -164,3 +164,24 @@ func TestErasureAfterTheSetupGetsItsBackups(t *testing.T) {
 		}
 	})
 }
+
+func TestRequestsAreBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := hourly(t)
+		cfg.Keep = 10
+		s := Start(cfg)
+		defer s.Close()
+		for range 2 * maxRequests {
+			synctest.Wait()
+			s.Request()
+			<-time.After(2 * time.Second)
+		}
+		if got := s.Status(); len(got.Files) != 1+maxRequests || got.TakesRequest || got.IsRequested {
+			t.Errorf("got %+v, want the first backup and %d more, and no further request", got, maxRequests)
+		}
+		<-time.After(cfg.Every)
+		if !s.Status().TakesRequest {
+			t.Error("after an interval, it takes no request")
+		}
+	})
+}
