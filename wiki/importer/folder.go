@@ -22,6 +22,9 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
+// ErrEmpty refuses a folder or an archive without files.
+var ErrEmpty = errors.New("the folder is empty")
+
 // folderSource is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
 type folderSource struct {
 	// Export has the files that a manifest lists. They are none of the other kinds, whatever they look like.
@@ -72,7 +75,7 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, in sourceInput) (
 	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !docx.IsFile(s.File) })
 	export.Enter(files)
 	if inv.Empty() {
-		return nil, errors.New("the folder is empty")
+		return nil, ErrEmpty
 	}
 	if export.IsEmpty() {
 		if err := f.readMkDocs(files); err != nil {

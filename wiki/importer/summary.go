@@ -34,7 +34,7 @@ func (im *Import) Warnings() []string {
 	warnings := im.inventory.Warnings()
 	if len(im.inventory.Pages)+len(im.inventory.History.Tips) == 0 && !im.inventory.HasExcluded() { // an exclusion has better advice
 		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
-			"an archive or a dump of a wiki must itself be named as SOURCE")
+			"an archive or a dump of a wiki must be imported by itself")
 	}
 	return warnings
 }

@@ -3,6 +3,7 @@ package webimport
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -36,6 +37,7 @@ type message struct {
 	Progress progress
 	Report   *report
 	Error    string
+	IsEmpty  bool // Error is [importer.ErrEmpty]
 }
 
 type progress struct{ Done, Total int }
@@ -83,7 +85,7 @@ func (o order) answer(ctx context.Context, output io.Writer, describe Describer)
 	}
 	result, err := o.run(ctx, describe, func(_ string, done, total int) { send(message{Progress: progress{done, total}}) })
 	if err != nil {
-		send(message{Error: cut(err.Error())})
+		send(message{Error: cut(err.Error()), IsEmpty: errors.Is(err, importer.ErrEmpty)})
 		return
 	}
 	send(message{Report: result})

@@ -46,6 +46,8 @@ func (s *Service) runChild(ctx context.Context, o order) (*report, error) {
 		return nil, context.Cause(ctx)
 	case cmd.ProcessState.ExitCode() == exitMemory:
 		return nil, errTooLarge
+	case last.IsEmpty:
+		return nil, errEmpty
 	case last.Error != "":
 		return nil, errors.New(last.Error)
 	}

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -219,5 +220,42 @@ func TestPreviewNamesWhatIsReplaced(t *testing.T) {
 	must(t, preview.Failure)
 	if preview.Report.Changed != "In/Notes" {
 		t.Errorf("the preview is %+v", preview.Report)
+	}
+}
+
+func TestFolderIsUploaded(t *testing.T) {
+	s := newSite(t)
+	send := func(file string, cut int, folder ...string) routetest.Response {
+		var body bytes.Buffer
+		form := multipart.NewWriter(&body)
+		for i, name := range append([]string{file}, folder...) {
+			part, err := form.CreateFormFile(map[bool]string{true: "file", false: folderField}[i == 0], name)
+			must(t, err)
+			fmt.Fprint(part, "text of ", name)
+		}
+		must(t, form.Close())
+		body.Truncate(body.Len() - cut)
+		r := httptest.NewRequest("POST", address+"/upload", &body)
+		r.Header.Set("Content-Type", form.FormDataContentType())
+		return s.web.Send(r)
+	}
+	send("", 0, "Notes/Plan.md", "Notes/会议/Größe.md", "Notes/.obsidian/app.json").Want(t, 303, "")
+	now := s.settle()
+	must(t, now.Failure)
+	if got, want := fmt.Sprint(api.Map(now.Report.Listed, func(p listedPage) string { return p.Name })), "[Plan 会议/Größe]"; got != want {
+		t.Errorf("the preview lists %s, want %s", got, want)
+	}
+	for _, refused := range []func() routetest.Response{
+		func() routetest.Response { return send("", 0, "") },
+		func() routetest.Response { return send("a.md", 0, "Notes/Plan.md") },
+		func() routetest.Response { return send("", 70, "Notes/Plan.md", "Notes/More.md") },
+	} {
+		s = newSite(t)
+		refused().Want(t, 400, "bad_request")
+	}
+	s = newSite(t)
+	s.send("empty.zip", zipOf(t, nil))
+	if got := s.settle().Failure; !errors.Is(got, errEmpty) {
+		t.Errorf("an empty archive ends with %v, want %v", got, errEmpty)
 	}
 }

@@ -19,9 +19,10 @@ import (
 )
 
 const (
-	maxFields  = 8
-	maxField   = 4 << 10 // bytes
-	pieceBytes = 1 << 20 // that are written between two looks at the disk
+	maxFields      = 8
+	maxFolderFiles = 100_000
+	maxField       = 4 << 10 // bytes
+	pieceBytes     = 1 << 20 // that are written between two looks at the disk
 
 	// The folders in [Config.Dir].
 	sourceFolder    = "source"
@@ -36,7 +37,7 @@ type upload struct {
 	Author    string
 }
 
-// receive stores the file of a form, which is its last field.
+// receive stores the file or the folder of a form, which are its last fields.
 func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err error) {
 	if r.ContentLength > maxUpload+maxField {
 		return u, errTooLong
@@ -52,6 +53,9 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 	route.KeepForm(r, fields)
 	for range maxFields {
 		part, err := parts.NextPart()
+		if err == io.EOF { // not one that is wrapped, which means that the body is cut off
+			break
+		}
 		if err != nil {
 			return u, api.BadRequest("form", "it ended early: %v", err)
 		}
@@ -65,14 +69,24 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 				return u, err
 			}
 			fields.Set(part.FormName(), string(value))
-		case "file":
+		case "file", folderField:
+			if part.FileName() == "" { // nothing was chosen in this field
+				continue
+			}
 			if u.Into, err = parseFolder(fields.Get("into")); err != nil {
+				return u, err
+			}
+			if part.FormName() == folderField {
+				u.File, err = s.storeFolder(ctx, part, parts)
 				return u, err
 			}
 			if u.File, err = fileName(part.FileName()); err != nil {
 				return u, err
 			}
-			return u, s.store(ctx, u.File, part)
+			if err := s.store(ctx, u.File, part); err != nil {
+				return u, err
+			}
+			return u, checkNoFolderFollows(parts)
 		}
 	}
 	return u, api.BadRequest("form", "no file was chosen")
