@@ -162,3 +162,9 @@ func (w workWiki) Unread(by authz.Principal) ([]api.InboxItem, error) {
 }
 
 func (workWiki) TypedName(r *http.Request) string { return ui.TypedName(r) }
+
+func (w workWiki) Shown(by authz.Principal, name, words string) string {
+	return w.team.comments.Named(by, name, words)
+}
+
+func (workWiki) WithoutDue(words string) string { return markdown.WithoutDueDate(words) }

@@ -357,6 +357,18 @@ func (b *Board) Mentioned(by authz.Principal, page, text string) ([]api.Mentiona
 	return roster.Mentioned(text), nil
 }
 
+// Named returns words of a page as the page shows them to a reader, with names for logins. After an error, the logins stay.
+func (b *Board) Named(by authz.Principal, page, text string) string {
+	if by.User == "" || !strings.Contains(text, "@") {
+		return text
+	}
+	roster, err := b.roster(by, text, page)
+	if err != nil {
+		return text
+	}
+	return roster.Named(text)
+}
+
 // person returns the present names of a user. Without one, it has only the other name.
 func (b *Board) person(id, otherwise string) api.Person {
 	if id == "" {

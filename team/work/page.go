@@ -31,7 +31,7 @@ type view struct {
 
 type notification struct {
 	api.InboxItem
-	Says string
+	Says, Excerpt string
 }
 
 // Address returns that of a page.
@@ -54,6 +54,12 @@ func (o Overview) page(c route.Call) (page route.Page, err error) {
 	if v.Tasks, err = o.tasksByDue(v.By, Query{For: v.For, SkipsArchived: true}, c.Query("cursor"), listLength); err != nil {
 		return page, err
 	}
+	for i, task := range v.Tasks.Items {
+		if task.Due != "" { // it has a place of its own
+			task.Text = o.Wiki.WithoutDue(task.Text)
+		}
+		v.Tasks.Items[i].Text = o.Wiki.Shown(v.By, task.Path, task.Text)
+	}
 	if v.Reviews, err = o.reviewsOf(v.By, v.For, typed, v.Today); err != nil {
 		return page, err
 	}
@@ -75,6 +81,6 @@ func (o Overview) unread(c route.Call) ([]notification, error) {
 	}
 	unread, err := o.Wiki.Unread(by)
 	return api.Map(unread, func(item api.InboxItem) notification {
-		return notification{item, item.Says(c.Language(), by.User, o.Wiki)}
+		return notification{item, item.Says(c.Language(), by.User, o.Wiki), o.Wiki.Shown(by, item.Page, item.Excerpt())}
 	}), err
 }

@@ -76,6 +76,10 @@ type Wiki interface {
 	Unread(authz.Principal) ([]api.InboxItem, error)
 	// Byline returns the display name of a user, with the login if another user has a similar one.
 	Byline(user string) string
+	// Shown returns words of a page with the names of those whom they mention.
+	Shown(by authz.Principal, page, words string) string
+	// WithoutDue returns the words of a task without its due date.
+	WithoutDue(words string) string
 	// Title returns what lists call a page.
 	Title(name string) string
 	// TypedName returns the name that a visitor has given, or "".

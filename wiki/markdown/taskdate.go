@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
@@ -22,6 +23,15 @@ var duePattern = regexp.MustCompile(dueMark + `[\x{FE0E}\x{FE0F}]?[\t\p{Zs}]*(` 
 	`\d{4}年\d\d?月\d\d?[日号]|` +
 	`(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|` +
 	`\d\d?(?:\.|st|nd|rd|th|er| de)? \pL{3,10}(?:\.| de)? \d{4}|\pL{3,10}\.? \d\d?(?:st|nd|rd|th)?,? \d{4})\b)`)
+
+// WithoutDueDate returns the words of a task for a list that shows its date apart. Several dates all stay.
+func WithoutDueDate(words string) string {
+	found := duePattern.FindAllStringIndex(words, 2)
+	if len(found) != 1 {
+		return words
+	}
+	return strings.Join(strings.Fields(words[:found[0][0]]+words[found[0][1]:]), " ")
+}
 
 // dueDate is a date in the words of a task. Its child has it as it was typed, so those words stay what they are.
 type dueDate struct {

@@ -31,6 +31,11 @@ type source struct {
 	heads []storage.Hash // heads that hold the text. For an unsaved text: heads on which it was made
 }
 
+// VersionLabel returns how the words behind a conflict marker begin.
+func VersionLabel(c *storage.Commit, author string) string {
+	return c.Hash.String()[:10] + " by " + author
+}
+
 // versionSources names the versions that are not deletions.
 func versionSources(versions []Version) []source {
 	var all []source
@@ -38,7 +43,7 @@ func versionSources(versions []Version) []source {
 		if v.Deleted {
 			continue
 		}
-		name := v.Commit.Hash.String()[:10] + " by " + v.Commit.Author.Name
+		name := VersionLabel(v.Commit, v.Commit.Author.Name)
 		if slices.ContainsFunc(versions, func(o Version) bool {
 			return o.Commit != v.Commit && !o.Deleted && o.Commit.Author.Name == v.Commit.Author.Name
 		}) {

@@ -255,3 +255,16 @@ func (r *Roster) Mentioned(text string) (found []api.Mentionable) {
 	}
 	return found
 }
+
+// Named returns a text with the display names of those users in place of their logins.
+func (r *Roster) Named(text string) string {
+	var named strings.Builder
+	done := 0
+	for m := range r.Scan(text) {
+		if user, isUser := r.users[Fold(m.Name)]; isUser && r.canRead(user) && user.Person().DisplayName != "" {
+			named.WriteString(text[done:m.Start] + "@" + user.Person().DisplayName)
+			done = m.End
+		}
+	}
+	return named.String() + text[done:]
+}

@@ -3,6 +3,7 @@ package editing
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -31,7 +32,7 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 		return h.Lang.T("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", h.Words.Author(c.Current.Latest))
 	}
 	show.Yours = show.Text
-	show.Text, show.Marker = c.Marked.Text, c.Marked.Marker
+	show.Text, show.Marker = h.withNames(c.Marked, c.Unseen), c.Marked.Marker
 	others := []string{h.Words.Author(c.Current.Latest)}
 	if len(c.Unseen) > 0 {
 		others = h.Words.VersionAuthors(c.Unseen)
@@ -68,9 +69,20 @@ func (h *Handler) offerVersions(r *http.Request, show *web.Edit, p *page.Page) e
 			notice += " " + h.howToChoose(marked)
 		}
 	}
-	show.Text, show.Marker = marked.Text, marked.Marker
+	show.Text, show.Marker = h.withNames(marked, p.Versions), marked.Marker
 	show.Notices = []web.Notice{{Class: "warn", Text: notice}}
 	return nil
+}
+
+// withNames returns the text of m, whose markers then call the authors of the versions as other screens do.
+func (h *Handler) withNames(m page.Marked, versions []page.Version) string {
+	var labels []string
+	for _, v := range versions {
+		if v.Commit.Author.Name != layout.Anonymous { // the script translates it
+			labels = append(labels, page.VersionLabel(v.Commit, v.Commit.Author.Name), page.VersionLabel(v.Commit, h.Words.Author(v.Commit)))
+		}
+	}
+	return strings.NewReplacer(labels...).Replace(m.Text)
 }
 
 // howToChoose returns the instruction for an editor that holds m, the combined text of several versions: to choose

@@ -28,7 +28,7 @@ func (w Words) Revision(c *storage.Commit) web.Revision {
 		Node: c.Committer.Name, Summary: coedit.Summary(c),
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
-	if scoped.UserOf(c) != "" && w.Author(c) != c.Author.Name {
+	if scoped.IsVerified(c) && w.Author(c) != c.Author.Name {
 		r.Login = c.Author.Name
 	}
 	if name, ok := page.FileOfPath(c.Path); ok {
@@ -68,11 +68,14 @@ func (w Words) Author(c *storage.Commit) string {
 	return w.People(slices.Compact(names))
 }
 
-// nameOf returns the present display name of the account that has made c if there is one, a translated "Anonymous" for
+// nameOf returns the present display name of the account that has made or sent c in its own name if there is one, a translated "Anonymous" for
 // an edit without a name, and otherwise the name in the commit.
 func (w Words) nameOf(c *storage.Commit) string {
 	if user := scoped.UserOf(c); user != "" {
 		return cmp.Or(w.users.DisplayName(user), c.Author.Name)
+	}
+	if sender := scoped.SenderOf(c); sender.User != "" && sender.Name == c.Author.Name {
+		return cmp.Or(w.users.DisplayName(sender.User), c.Author.Name)
 	}
 	if c.Author.Name == Anonymous {
 		return w.lang.T("Anonymous")
@@ -106,8 +109,8 @@ func (w Words) byline(c *storage.Commit) string {
 	if coedit.IsMarked(c) {
 		return w.lang.List(w.writers(c))
 	}
-	if sender := scoped.SenderOf(c).Name; sender != "" && sender != c.Author.Name {
-		return w.lang.T("%s (sent by %s)", w.Author(c), sender)
+	if sender := scoped.SenderOf(c); sender.Name != "" && sender.Name != c.Author.Name {
+		return w.lang.T("%s (sent by %s)", w.Author(c), cmp.Or(w.users.DisplayName(sender.User), sender.Name))
 	}
 	return w.Author(c)
 }
