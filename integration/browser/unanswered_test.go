@@ -200,3 +200,31 @@ func TestBrowserPhotoWaitsForNode(t *testing.T) {
 		b.await(pageSaved + ` && document.querySelector(".text img")?.naturalWidth > 0`)
 	})
 }
+
+// TestBrowserReturnsToNewPageWithoutAnswer: the draft is not warned of the page that it has made, and goes on with a photo.
+func TestBrowserReturnsToNewPageWithoutAnswer(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newDefaultBrowser(t)
+	var fault atomic.Int32
+	through := &harness.Node{Address: proxyTo(t, n, &fault)}
+	b.visit(through, "/-/new", "New page")
+	b.awaitEditor()
+	b.press("Trip\rOur boat")
+	fault.Store(loseAnswer)
+	b.click(saveButton)
+	b.awaitText("no answer from this node")
+	b.visit(through, "/Trip", "Your edit of Trip waits in this browser")
+	b.click(`.bar a[href*="draft="]`)
+	b.awaitText("Your unsaved draft")
+	b.await(`performance.getEntriesByType("resource").some(({ name }) => name.includes("title=Trip"))`)
+	b.click(saveButton)
+	b.awaitText("no answer from this node")
+	if shown := evaluate[string](b, "document.body.innerText"); strings.Contains(shown, "There is a page") {
+		t.Errorf("the editor warns of its own page: %s", shown)
+	}
+	b.typeAfter("boat", "")
+	b.pasteScreenshot()
+	b.await(`!document.querySelector("[data-transfer]").hidden`)
+	fault.Store(passSaves)
+	b.await(pageSaved + ` && document.querySelector(".text img")?.naturalWidth > 0`)
+}

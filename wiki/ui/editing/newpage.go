@@ -233,7 +233,7 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	if onlyNames && (objection == nil || h.isJoinable(r, wanted)) {
 		return h.showNamedEditor(w, r, f, wanted)
 	}
-	if onlyNames || objection != nil && !h.hasText(r, wanted, f.Text) && creationOf(h.Wiki, wanted, f.Text) == nil {
+	if onlyNames || objection != nil && !h.hasText(r, wanted, f.Text) && creationOf(r.Context(), h.Wiki, wanted, f.Text) == nil {
 		return h.refuseTitle(w, r, f, http.StatusConflict, objection)
 	}
 	f.Name = wanted

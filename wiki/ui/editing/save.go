@@ -102,8 +102,8 @@ func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *
 		return nil
 	}
 	if len(e.Base) == 0 {
-		if created := creationOf(s.wiki, e.Name, f.Text); created != nil {
-			http.Redirect(w, r, layout.WithQuery(e.Name, "saved", created.Hash.String(), "unchanged", "1"), http.StatusSeeOther)
+		if created := creationOf(r.Context(), s.wiki, e.Name, f.Text); created != nil {
+			http.Redirect(w, r, layout.WithQuery(e.Name, "saved", created.Hash.String()), http.StatusSeeOther)
 			return nil
 		}
 	}
@@ -116,10 +116,10 @@ const (
 	repeatRevisions = 50
 )
 
-// creationOf returns the commit that has lately created the named page with exactly this text, or nil. A form with that
-// text is being sent again because its answer was lost, and others may have edited the page meanwhile.
-func creationOf(wiki *server.View, name page.Name, text string) *storage.Commit {
-	if !wiki.Pages.IsLive(name) {
+// creationOf returns the commit that has lately created the named page with exactly this text, if the page has been
+// edited since, or else nil. A form with that text is being sent again because its answer was lost.
+func creationOf(ctx context.Context, wiki *server.View, name page.Name, text string) *storage.Commit {
+	if now, err := wiki.Pages.Page(ctx, name); err != nil || !now.Live || string(now.Text) == text {
 		return nil
 	}
 	history, err := wiki.Pages.History(name, 0, repeatRevisions)

@@ -74,7 +74,7 @@
     };
     const save = newSaver(form, writing, reopen);
     if (namingOf(form)) {
-      followTitle(form, writing.editor, () => tellZone(form));
+      followTitle(form, writing, () => tellZone(form));
       form.addEventListener("click", (click) => askBeforeTemplate(click, writing.draft));
     } else {
       followNews(form, writing, closed);

@@ -2,8 +2,8 @@
 /* global askForName, fieldOf, partOf */
 "use strict";
 
-/** @param {HTMLFormElement} form @param {PageEditor} editor @param {() => void} onNamed */
-function followTitle(form, editor, onNamed) {
+/** @param {HTMLFormElement} form @param {Writing} writing @param {() => void} onNamed */
+function followTitle(form, { editor, draft }, onNamed) {
   const pause = 400; // ms
   const field = fieldOf(form, "title");
   let timer = 0;
@@ -11,6 +11,7 @@ function followTitle(form, editor, onNamed) {
   async function showName() {
     const title = field.value, named = await askForName(form);
     if (!named || !form.isConnected || title !== field.value) return;
+    if (draft.current().sent && !named.dataset.uploads) return; // the page that has the name may be the writer's own
     for (const name of ["where", "notices"]) partOf(form, name).replaceWith(partOf(named, name));
     document.body.dataset.page = named.ownerDocument.body.dataset.page;
     onNamed();

@@ -65,18 +65,22 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
   const isSuccess = ({ response }) => response.redirected && new URL(response.url).searchParams.has("saved");
 
   /**
-   * buildOn makes the editor's text an edit of what has been saved, with the changes that others have made. Where that
-   * fails, the old base stays, and the node merges or asks. It reports whether the node has answered.
+   * takeName makes the editor of a new page that of the saved one, whose text may have a title that the editor's lacks.
    * @param {SentText} sent
    * @param {Answer} answer
    */
-  async function buildOn({ text, naming }, answer) {
-    const outcome = new URL(answer.response.url).searchParams;
+  function takeName({ naming }, { response }) {
+    const outcome = new URL(response.url).searchParams;
     if (naming) fieldOf(form, "fixed").value = naming.fixed || naming.title;
-    if (naming || base.value === "") { // a new page, whose saved text may have a title that the editor's lacks
-      if (!outcome.has("merged")) base.value = outcome.get("saved") ?? "";
-      return true;
-    }
+    if (!outcome.has("merged")) base.value = outcome.get("saved") ?? "";
+  }
+
+  /**
+   * buildOn makes the editor's text an edit of what has been saved, with the changes that others have made. Where that
+   * fails, the old base stays, and the node merges or asks. It reports whether the node has answered.
+   * @param {SentText} sent
+   */
+  async function buildOn({ text }) {
     /** @type {{response: Response | null, body?: Merged}} */
     const { response, body } = await post("merge", { path: editedPage(), text, base: base.value.split(" ").filter(Boolean) }, deadlineFor(text));
     const changes = body?.path === editedPage() && changesAround(body.changes, text, textToSave());
@@ -87,10 +91,9 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
     return response !== null && response.status < 500;
   }
 
-  /** @param {URL} address */
+  /** @param {string} address */
   async function leave(address) {
     editor.lock(true);
-    if (draft.isChanged()) address.searchParams.delete("unchanged"); // an earlier try has saved it
     const { continues } = draft.current();
     if (continues) await askWorker("queue", { replaces: continues });
     await draft.forget();
@@ -136,9 +139,11 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
         continue;
       }
       showBar(form, "unsaved", "");
+      const isNew = Boolean(sent.naming) || sent.base === "";
+      if (isNew && isSuccess(answer)) takeName(sent, answer);
       const isWhole = await ready(); // the writer may have added a file meanwhile
-      const isCurrent = isWhole && JSON.stringify(sent) === JSON.stringify(present());
-      if (isCurrent || !isSuccess(answer) || await buildOn(sent, answer)) return { answer, isWhole, isCurrent };
+      const isCurrent = isWhole && sent.text === textToSave() && sent.naming?.title === namingOf(form)?.title;
+      if (isCurrent || isNew || !isSuccess(answer) || await buildOn(sent)) return { answer, isWhole, isCurrent };
       await waitToRetry(false, isKept, pause);
     }
   }
@@ -150,7 +155,7 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
       const { answer, isWhole, isCurrent } = await sendUntilAnswered(draft.noteSending(present()));
       const isSaved = isSuccess(answer);
       if (isSaved && isCurrent) {
-        await leave(new URL(answer.response.url + location.hash));
+        await leave(answer.response.url + location.hash);
         return true;
       }
       draft.noteAnswer();

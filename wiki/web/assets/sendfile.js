@@ -1,6 +1,6 @@
 // Sends a file of the editor to the node, and asks the writer what that needs. The offline editor, which every reader
 // fetches, does without.
-/* global button, checkUpload, editedPage, fieldOf, isLongUpload, namingOf, pagePath, partOf, post, reasonOf, say */
+/* global button, checkUpload, editedPage, fieldOf, isLongUpload, isSaving, namingOf, pagePath, partOf, post, reasonOf, say */
 /* global sendChange, sendLong, showBar, whyFailed */
 "use strict";
 
@@ -167,8 +167,10 @@ function fileSender(form, editor, { now, presentFolder, refuse, countFailure }) 
   /** awaitTitle waits until the writer leaves the title or saves, since the upload fixes the page's name. @param {File} file */
   function awaitTitle(file) {
     return hold(tr("%s is uploaded once the page has a title of its own.", file.name), (again, signal) => {
-      fieldOf(form, "title").addEventListener("blur", again, { signal });
+      const title = fieldOf(form, "title");
+      title.addEventListener("blur", again, { signal });
       form.addEventListener("submit", again, { signal });
+      if (isSaving(form)) setTimeout(() => title.matches(":focus") || again(), retryAfter); // that save may have taken the name
     });
   }
 
