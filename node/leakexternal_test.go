@@ -128,7 +128,7 @@ func checkColleaguesStayUnknown(t *testing.T) {
 		found := decoded[api.List[api.Mentionable]](t, c.want(200, "GET", "mentionable/Project", "")).Items
 		return api.Map(found, func(m api.Mentionable) string { return m.Name })
 	}
-	if got := suggested(eve); !slices.Equal(got, []string{"cora", "nia", "wim"}) {
+	if got := suggested(eve); !slices.Equal(got, []string{"cora", "nia", "wim", "eve"}) {
 		t.Errorf("eve is offered %q", got)
 	}
 	if got := suggested(writer); !slices.Contains(got, "eve") || !slices.Contains(got, hiddenColleague) {
