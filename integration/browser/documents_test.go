@@ -4,6 +4,7 @@ package browser
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -121,6 +122,15 @@ func TestBrowserImportsUpload(t *testing.T) {
 		t.Error("the history doubts the admin who imported the page")
 	}
 	b.visit(n, "/-/admin/audit", "imported the upload")
+
+	folder := filepath.Join(t.TempDir(), "Notes")
+	harness.NoError(t, os.MkdirAll(filepath.Join(folder, "Größe"), 0o755), os.WriteFile(filepath.Join(folder, "Größe", "Plan.md"), []byte("x\n"), 0o644))
+	b.visit(n, "/-/admin/import", "Or a folder")
+	b.inspectShown("import-form")
+	b.do(chromedp.SetUploadFiles(chromedp.CSS("[name=folder]"), []string{folder}))
+	b.await(`document.querySelector("[name=folder]").files.length === 1`)
+	b.click(`form[enctype] button.go`)
+	b.awaitText("Größe/Plan")
 }
 
 func TestBrowserFitsGermanVisitor(t *testing.T) {

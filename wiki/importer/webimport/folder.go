@@ -20,7 +20,7 @@ const folderField = "folder"
 
 // storeFolder stores the first file of a folder and all that follow, and returns the name of their archive.
 func (s *Service) storeFolder(ctx context.Context, first *multipart.Part, rest *multipart.Reader) (name string, err error) {
-	folder, _ := pathOf(first)
+	folder, _, _ := strings.Cut(pathOf(first), "/")
 	if name, err = fileName(folder + ".zip"); err != nil {
 		return "", err
 	}
@@ -36,8 +36,8 @@ func (s *Service) storeFolder(ctx context.Context, first *multipart.Part, rest *
 func pack(to io.Writer, part *multipart.Part, rest *multipart.Reader) error {
 	archive := zip.NewWriter(to)
 	for range maxFolderFiles {
-		if _, file := pathOf(part); part.FormName() == folderField {
-			entry, err := archive.CreateHeader(&zip.FileHeader{Name: file, Method: zip.Store})
+		if part.FormName() == folderField {
+			entry, err := archive.CreateHeader(&zip.FileHeader{Name: pathOf(part), Method: zip.Store})
 			if err == nil {
 				_, err = io.Copy(entry, part)
 			}
@@ -55,14 +55,11 @@ func pack(to io.Writer, part *multipart.Part, rest *multipart.Reader) error {
 	return errTooManyFiles
 }
 
-// pathOf returns the chosen folder of a part, and the path of its file in there. [multipart.Part.FileName] has no path.
-func pathOf(part *multipart.Part) (folder, file string) {
+// pathOf returns the path of a part's file, which begins with the chosen folder. The importer drops the only folder at
+// the top of an archive. [multipart.Part.FileName] has no path.
+func pathOf(part *multipart.Part) string {
 	_, parameters, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition")) // the part has parsed it before
-	folder, file, isInFolder := strings.Cut(parameters["filename"], "/")
-	if !isInFolder {
-		return "folder", folder
-	}
-	return folder, file
+	return parameters["filename"]
 }
 
 // checkNoFolderFollows refuses a form in which both a file and a folder were chosen.
