@@ -16,12 +16,15 @@ func TestBrowserSaysWhoWillReadACopy(t *testing.T) {
 	n.MustOperate("access", "set", "Board", "--read", "admins", "--write", "admins")
 	b := newBrowser(t)
 	b.visit(n, "/Prices?duplicate", "Who will read “Prices (copy)”: everyone.")
-	for parent, want := range map[string]string{"Board": "You cannot use this name.", "Shop": "Who will read “Shop/Prices (copy)”: everyone."} {
-		b.enterOn("[data-picker]", "Find a page")
-		b.insertText(parent)
-		b.awaitText("New folder")
-		b.enterOn("[data-value]", want)
-	}
+	b.enterOn("[data-picker]", "Find a page")
+	b.insertText("Board")
+	b.awaitText("No page matches.") // the visitor may not write there
+
+	b.visit(n, "/Prices?duplicate&parent=Board", "You cannot use this name.")
+	b.enterOn("[data-picker]", "Find a page")
+	b.insertText("Shop")
+	b.awaitText("New folder")
+	b.enterOn("[data-value]", "Who will read “Shop/Prices (copy)”: everyone.")
 }
 
 func TestBrowserKeepsTheMoveFormInView(t *testing.T) {
