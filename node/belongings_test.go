@@ -286,6 +286,20 @@ func TestPastedPictureOfASharedNote(t *testing.T) {
 	})
 }
 
+func TestRenameOpensNoFileThatAUserHasNamed(t *testing.T) {
+	t.Parallel()
+	movesByFiles(t, func(t *testing.T, o office, change func(func(string))) {
+		eve := o.operator.addExternal("eve", api.RoleEditor)
+		o.hana.create("HR/Spec", "Our spec.\n")
+		o.root.share("HR/Spec", "add=eve&level=write")
+		change(func(dir string) { writeIn(t, dir, "guessed.svg", "<svg>For another note.</svg>") })
+		eve.overwrite("HR/Spec", "Our spec.\n\n![[guessed.svg]]\n")
+		change(func(dir string) { moveIn(t, dir, "HR/Spec.md", "HR/Brief.md") })
+		eve.want(200, "GET", "pages/HR/Brief", "")
+		eve.want(404, "GET", "/-/files/HR/Brief/guessed.svg", "")
+	})
+}
+
 func TestPastedPictureOfAConflict(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

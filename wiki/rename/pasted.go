@@ -1,6 +1,7 @@
 package rename
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -109,10 +110,10 @@ func (p *plan) filesIn(ctx context.Context, name page.Name, text []byte) (files 
 	return files, nil
 }
 
-// isNamedByUser reports whether the last revision of a page that a logged-in user has saved leads to a file. If that
-// revision is too far back, it says yes.
+// isNamedByUser reports whether the last revision of a page that a logged-in user has saved, under any of its names,
+// leads to a file. If that revision is too far back, it says yes.
 func (p *plan) isNamedByUser(ctx context.Context, name page.Name, file string) (bool, error) {
-	revisions, err := p.wiki.Pages.History(name, 0, page.MaxList)
+	revisions, err := p.wiki.Pages.Lineage(name, 0, page.MaxList)
 	if err != nil {
 		return false, err
 	}
@@ -120,12 +121,14 @@ func (p *plan) isNamedByUser(ctx context.Context, name page.Name, file string) (
 		if scoped.UserOf(r.Commit) == "" || r.Kind != storage.KindPage || r.Erased {
 			continue
 		}
-		_, text, err := p.wiki.Pages.Revision(name, r.Hash)
+		savedAs, _ := page.NameOfPath(r.Path)
+		_, text, err := p.wiki.Pages.Revision(savedAs, r.Hash)
 		if err != nil {
 			return false, err
 		}
-		files, err := p.filesIn(ctx, name, text)
-		return slices.Contains(files, file), err
+		then, thenErr := p.filesIn(ctx, savedAs, text)
+		now, nowErr := p.filesIn(ctx, name, text)
+		return slices.Contains(then, file) || slices.Contains(now, file), cmp.Or(thenErr, nowErr)
 	}
 	return len(revisions) == page.MaxList, nil
 }
