@@ -40,7 +40,7 @@ func mistreatSticks(t *testing.T, random *rand.Rand) {
 			c.create(fmt.Sprint("P", step), text)
 			saved[fmt.Sprintf("/P%d.md", step)] = text
 		case 1:
-			c.overwrite("Shared", fmt.Sprintln("step", step))
+			c.decide("Shared", fmt.Sprintln("step", step))
 		case 2:
 			name := fmt.Sprintf("/-/files/f%d.txt", step)
 			c.want(201, "PUT", name, text)

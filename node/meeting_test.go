@@ -123,7 +123,7 @@ func TestReplacementsAreNotUnited(t *testing.T) {
 		m.nodes[0].overwrite("Team/Notes", "50 euros\n")
 		m.bob.awaitProblem("by_hand")
 		m.bob.command("unite", "by_hand")
-		m.nodes[0].overwrite("Team/Notes", "48 euros\n")
+		m.nodes[0].decide("Team/Notes", "48 euros\n")
 		m.bob.awaitText("48 euros\n")
 		m.bob.awaitProblem("")
 	})

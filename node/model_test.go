@@ -335,7 +335,7 @@ func (m *model) settle(s *site, name string) {
 	if !p.Conflict {
 		return
 	}
-	e := page.Edit{Name: p.Name, Text: p.Text, Base: p.Heads}
+	e := page.Edit{Name: p.Name, Text: p.Text, Base: p.Heads, EndsConflict: true}
 	e.Delete = slices.ContainsFunc(p.Versions, func(v page.Version) bool { return v.Deleted })
 	m.log = append(m.log, fmt.Sprintf("settled the conflict of %v at %s; deleted: %t", ids, name, e.Delete))
 	_, err = s.wiki.Pages.Save(m.t.Context(), e)

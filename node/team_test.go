@@ -45,6 +45,12 @@ func (c caller) overwrite(page, text string) {
 	c.want(200, "PUT", "pages/"+page, fmt.Sprintf(`{"text": %q, "base": ["current"]}`, text))
 }
 
+// decide is overwrite for a page that may be in conflict.
+func (c caller) decide(page, text string) {
+	c.t.Helper()
+	c.want(200, "PUT", "pages/"+page, fmt.Sprintf(`{"text": %q, "base": ["current"], "confirm": true}`, text))
+}
+
 func TestComments(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{})

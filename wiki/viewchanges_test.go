@@ -263,7 +263,7 @@ func (w *changingWorld) text() string {
 
 func (w *changingWorld) save() {
 	name, text := w.pick(changedPages...), w.text()
-	answer := w.json("PUT", v1+"pages/"+name, fields{"text": text, "base": []string{"current"}})
+	answer := w.json("PUT", v1+"pages/"+name, fields{"text": text, "base": []string{"current"}, "confirm": true})
 	w.note("save %s %q: %d", name, text, answer.Code)
 	if answer.Code/100 == 2 && !strings.Contains(w.get("/"+name).Body.String(), decode(w.t, answer)["commit"].(string)) {
 		w.must(fmt.Errorf("%s is stale right after its save", name))

@@ -320,7 +320,7 @@ func (w *world) resolveConflict(n *node) {
 	if now.Conflict {
 		text = w.resolve(versions)
 	}
-	must(n.wiki.Save(w.ctx, page.Edit{Name: name, Base: now.Heads, Text: []byte(text)}))
+	must(n.wiki.Save(w.ctx, page.Edit{Name: name, Base: now.Heads, Text: []byte(text), EndsConflict: true}))
 	w.moves++
 	w.say("node %d resolves %q as %q", n.id, versions, text)
 }

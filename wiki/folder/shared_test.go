@@ -150,7 +150,7 @@ func (s *shared) edit(name page.Name, text string) {
 	s.t.Helper()
 	p, err := s.pages.Page(s.t.Context(), name)
 	s.must(err)
-	_, err = s.pages.Save(s.t.Context(), page.Edit{Name: name, Text: []byte(text), Base: p.Heads, Author: "bob"})
+	_, err = s.pages.Save(s.t.Context(), page.Edit{Name: name, Text: []byte(text), Base: p.Heads, Author: "bob", EndsConflict: true})
 	s.must(err)
 }
 

@@ -29,7 +29,7 @@ func mark(save int) string { return fmt.Sprintf("mark%03d", save) }
 // edit changes a line of an earlier revision, so that merges and conflicts arise, or replaces a page.
 func (s *scenario) edit() {
 	id := len(s.saved)
-	e := page.Edit{Name: page.Name(fmt.Sprint("P", id%3)), Author: mark(id), Summary: mark(id), Mode: page.OnTop}
+	e := page.Edit{Name: page.Name(fmt.Sprint("P", id%3)), Author: mark(id), Summary: mark(id), Mode: page.OnTop, EndsConflict: true}
 	lines := strings.Split("a b c d e f g", " ")
 	if id >= 6 && s.random.IntN(2) == 0 {
 		base := s.saved[id-6].Hash

@@ -201,7 +201,7 @@ func serve(m *Main) *httptest.Server {
 
 func (w *wiki) save(name, text string) {
 	w.t.Helper()
-	if _, err := w.pages.Save(context.Background(), page.Edit{Name: page.Name(name), Text: []byte(text), Author: "Ann", Mode: page.OnTop}); err != nil {
+	if _, err := w.pages.Save(context.Background(), page.Edit{Name: page.Name(name), Text: []byte(text), Author: "Ann", Mode: page.OnTop, EndsConflict: true}); err != nil {
 		w.t.Fatal(err)
 	}
 }

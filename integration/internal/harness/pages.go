@@ -16,13 +16,21 @@ type Saved struct {
 	Merged       bool
 }
 
-// Put saves a page; base nil means "current".
+// Put saves a page; base nil means "current". If the text drops a version of a conflict, Put confirms that.
 func (n *Node) Put(page, text string, base ...string) (Saved, int, error) {
 	if base == nil {
 		base = []string{"current"}
 	}
-	body, _ := json.Marshal(map[string]any{"text": text, "author": "test", "summary": "s", "base": base})
-	status, answer, err := n.Do("PUT", "/-/api/v1/pages/"+page, JSONBody, bytes.NewReader(body))
+	fields := map[string]any{"text": text, "author": "test", "summary": "s", "base": base}
+	send := func() (int, []byte, error) {
+		body, _ := json.Marshal(fields)
+		return n.Do("PUT", "/-/api/v1/pages/"+page, JSONBody, bytes.NewReader(body))
+	}
+	status, answer, err := send()
+	if status == 409 && bytes.Contains(answer, []byte("the page is in conflict, and your text lacks")) {
+		fields["confirm"] = true
+		status, answer, err = send()
+	}
 	var s Saved
 	if err == nil && status/100 == 2 {
 		err = json.Unmarshal(answer, &s)
