@@ -2,109 +2,90 @@ package pagecmd
 
 import (
 	"crypto/sha256"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"hash/crc32"
+	"slices"
+	"strings"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
-	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
 
-// checkoutAfterPut is how long a checkout lasts after its first put. Somebody who saves a file several times goes on
-// merging; a script that only ever puts is not bound to a get of long ago.
-const checkoutAfterPut = 24 * time.Hour
+// checkoutGrace is how long a checkout lasts after its first put, or after a later get. Somebody who saves a file
+// several times goes on merging; a script that only ever puts is not bound to a get of long ago.
+const checkoutGrace = 24 * time.Hour
 
-// checkout is the revision of a page that page get has printed, and thus the base of the next page put.
+// checkout is a revision of a page that page get has printed, and thus the base of a page put. It has none of the text.
 type checkout struct {
 	Heads []format.Hash `json:"heads"`
-	Sum   string        `json:"sum"` // of the text
+	Sum   string        `json:"sum"`   // of the text
+	Lines []uint32      `json:"lines"` // the sorted checksums of its different lines
+	Time  time.Time     `json:"time"`
 	// LacksMerged says that a put was merged. No revision has the user's text then, so a further put has no base.
 	LacksMerged bool      `json:"lacks_merged,omitempty"`
 	Expires     time.Time `json:"expires,omitzero"`
+
+	file string
 }
 
-func sumOf(text []byte) string { return fmt.Sprintf("%x", sha256.Sum256(text)) }
+func newCheckout(heads []format.Hash, text string) checkout {
+	return checkout{Heads: heads, Sum: sumOf(text), Lines: linesOf(text), Time: time.Now()}
+}
+
+func sumOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+
+func linesOf(text string) (sums []uint32) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" {
+			sums = append(sums, crc32.ChecksumIEEE([]byte(line)))
+		}
+	}
+	slices.Sort(sums)
+	return slices.Compact(sums)
+}
 
 // after returns the checkout that follows a put of text.
-func (c checkout) after(saved api.Saved, text []byte, now time.Time) checkout {
-	next := checkout{Heads: saved.Heads, Sum: sumOf(text), LacksMerged: saved.Merged, Expires: c.Expires}
+func (c checkout) after(saved api.Saved, text string) checkout {
+	next := newCheckout(saved.Heads, text)
+	next.LacksMerged, next.Expires = saved.Merged, c.Expires
 	if next.Expires.IsZero() {
-		next.Expires = now.Add(checkoutAfterPut)
+		next.Expires = next.Time.Add(checkoutGrace)
 	}
 	return next
 }
 
-// checkoutFile is where the user's cache keeps the checkout of one page of one node. It is empty without a cache.
-type checkoutFile string
+func (c checkout) isOfPut() bool { return !c.Expires.IsZero() }
 
-// checkoutOf returns the file for a page of the command's node. Its name does not tell the page's.
-func (a app) checkoutOf(name string) checkoutFile {
-	cache := cacheOf(a.Getenv)
-	node, err := credential.ParseOrigin(a.Node)
-	if cache == "" || err != nil {
-		return ""
-	}
-	key := sumOf([]byte(string(node) + "/" + norm.NFC.String(name)))
-	return checkoutFile(filepath.Join(cache, "erwik", "checkouts", key))
+func (c checkout) base() []string { return api.Map(c.Heads, format.Hash.String) }
+
+// isLike reports whether two checkouts give the same put.
+func (c checkout) isLike(other checkout) bool {
+	return slices.Equal(c.Heads, other.Heads) && c.LacksMerged == other.LacksMerged
 }
 
-// cacheOf returns the user's cache directory in an environment, or "".
-func cacheOf(getenv func(string) string) string {
-	switch {
-	case getenv("XDG_CACHE_HOME") != "":
-		return getenv("XDG_CACHE_HOME")
-	case getenv("LocalAppData") != "": // Windows
-		return getenv("LocalAppData")
-	case getenv("HOME") != "":
-		return filepath.Join(getenv("HOME"), ".cache")
+// compare counts the lines that a text shares with c, and those that only one of them has.
+func (c checkout) compare(lines []uint32) (shared, different int) {
+	for _, line := range lines {
+		if _, isShared := slices.BinarySearch(c.Lines, line); isShared {
+			shared++
+		}
 	}
-	return ""
+	return shared, len(lines) + len(c.Lines) - 2*shared
 }
 
-func (f checkoutFile) store(c checkout) error {
-	if f == "" {
-		return errors.New("remember the revision: neither HOME nor XDG_CACHE_HOME is set")
+// originOf returns the checkout from which a text most likely comes. all has the oldest first, and the newest wins a tie.
+// Several gets may be open: one was only a look at the page, or scripts of the same user overlap.
+func originOf(all []checkout, text string) checkout {
+	lines, best := linesOf(text), all[len(all)-1]
+	_, least := best.compare(lines)
+	for i, c := range slices.Backward(all) {
+		if c.Sum == sumOf(text) && slices.ContainsFunc(all[i+1:], checkout.isOfPut) { // the user takes a put back
+			return all[len(all)-1]
+		}
+		if shared, different := c.compare(lines); shared > 0 && different < least {
+			best, least = c, different
+		}
 	}
-	data, err := json.Marshal(c)
-	if err != nil {
-		return err
-	}
-	dir, name := filepath.Split(string(f))
-	if err = os.MkdirAll(dir, 0o700); err == nil {
-		err = datadir.WriteSecret(nil, dir, name, data)
-	}
-	if err != nil {
-		return fmt.Errorf("remember the revision: %w", err)
-	}
-	return nil
+	return best
 }
-
-// load returns the checkout, or nil if there is none.
-func (f checkoutFile) load(now time.Time) (*checkout, error) {
-	// Any error counts: under sudo -u, HOME may be a directory that this user cannot enter. page get has warned of that.
-	if _, err := os.Lstat(string(f)); err != nil {
-		return nil, nil
-	}
-	var c checkout
-	data, err := os.ReadFile(string(f))
-	if err == nil {
-		err = json.Unmarshal(data, &c)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the revision that page get has remembered in %s: %w\n  get the page again; %s", f, err, orReplace)
-	}
-	if !c.Expires.IsZero() && now.After(c.Expires) {
-		return nil, nil
-	}
-	return &c, nil
-}
-
-// forget removes the checkout. If that fails, the next put merges or is refused, which loses nothing.
-func (f checkoutFile) forget() { _ = os.Remove(string(f)) }

@@ -35,16 +35,14 @@ func (a app) pageGet() *cobra.Command {
 				query.Set("rev", full)
 			}
 			p, raw, err := apiclient.Get[api.Page](c.Context(), a.API(), "pages/"+cli.PagePath(args[0]), query)
-			if refusal, ok := errors.AsType[*api.Problem](err); ok && refusal.Status == http.StatusNotFound && rev == "" {
-				a.checkoutOf(args[0]).forget()
+			refusal, isRefused := errors.AsType[*api.Problem](err)
+			if rev == "" && (err == nil || isRefused && refusal.Code == "no_page") { // before printing, since a pipe may lead to page put
+				if err := a.checkoutsOf(args[0]).add(newCheckout(p.Heads, p.Text)); err != nil && !isRefused {
+					fmt.Fprintf(a.Stderr, "warning: %v; page put will replace later edits, unless it gets --base\n", err)
+				}
 			}
 			if err != nil {
 				return cli.OrCreate(err, "erwik page put", args[0])
-			}
-			if rev == "" { // before the text is printed, since a pipe may lead to page put
-				if err := a.checkoutOf(args[0]).store(checkout{Heads: p.Heads, Sum: sumOf([]byte(p.Text))}); err != nil {
-					fmt.Fprintf(a.Stderr, "warning: %v; page put will replace later edits, unless it gets --base\n", err)
-				}
 			}
 			if p.Conflict && !a.JSON {
 				fmt.Fprintf(a.Stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.Node, "/"), cli.PagePath(args[0]))
@@ -70,7 +68,7 @@ func (a app) pageRemove() *cobra.Command {
 			query := url.Values{"base": {strings.Join(base, ",")}, "summary": {e.summary}, "author": {e.author}}
 			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.API(), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + cli.PagePath(args[0]), Query: query})
 			if err == nil {
-				a.checkoutOf(args[0]).forget()
+				a.checkoutsOf(args[0]).forget()
 			}
 			return a.printSaved("deleted", saved, raw, err)
 		},
@@ -96,7 +94,7 @@ func (a app) pageMove() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			a.checkoutOf(args[0]).forget()
+			a.checkoutsOf(args[0]).moveTo(a.checkoutsOf(moved.Path))
 			a.warnOfMove(moved)
 			return a.Print(raw, "moved %s %s\n", moved.Path, cli.ShortHash(moved.Commit))
 		},

@@ -1,12 +1,15 @@
 package pagecmd
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,7 +17,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/storage/format"
 )
 
 const putHelp = `Save a page from a file or standard input.
@@ -35,7 +37,7 @@ func (a app) pagePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			saved, raw, err := a.putPage(c, args[0], text, e)
+			saved, raw, err := a.putPage(c, args[0], string(text), e)
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
 				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
 					return fmt.Errorf("%w\n  your text is in %s", err, file)
@@ -50,35 +52,32 @@ func (a app) pagePut() *cobra.Command {
 	return c
 }
 
-// putPage saves a text on the base that the flags name, or else on the checkout of the page, if there is one.
-func (a app) putPage(c *cobra.Command, name string, text []byte, e editFlags) (api.Saved, json.RawMessage, error) {
+// putPage saves a text on the base that the flags name, or else on a checkout of the page, if there is one.
+func (a app) putPage(c *cobra.Command, name, text string, e editFlags) (api.Saved, json.RawMessage, error) {
+	send := func(base []string) (api.Saved, json.RawMessage, error) {
+		request := api.SaveRequest{Text: &text, Summary: e.summary, Author: e.author, Base: base, Confirm: a.Yes}
+		return apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPut, "pages/"+cli.PagePath(name), request)
+	}
 	base, err := a.fullHashes(c, name, e.base)
+	var open []checkout
+	if err == nil && !c.Flags().Changed("base") {
+		open, err = a.openCheckouts(c.Context(), name)
+	}
 	if err != nil {
 		return api.Saved{}, nil, err
 	}
-	send := func(base []string) (api.Saved, json.RawMessage, error) {
-		request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: a.Yes}
-		return apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPut, "pages/"+cli.PagePath(name), request)
-	}
-	file := a.checkoutOf(name)
-	var got *checkout
-	if !c.Flags().Changed("base") {
-		if got, err = file.load(time.Now()); err != nil {
-			return api.Saved{}, nil, err
-		}
-	}
-	if got == nil {
+	if len(open) == 0 {
 		saved, raw, err := send(base)
 		if err == nil {
-			file.forget()
+			a.checkoutsOf(name).forget()
 		}
 		return saved, raw, err
 	}
-	if got.LacksMerged {
-		const why = "nothing was saved: your last put of %s was merged with edits that your text may lack\n  get the page again; %s"
-		return api.Saved{}, nil, fmt.Errorf(why, name, orReplace)
+	got, err := checkoutFor(open, name, text)
+	if err != nil {
+		return api.Saved{}, nil, err
 	}
-	saved, raw, err := send(api.Map(got.Heads, format.Hash.String))
+	saved, raw, err := send(got.base())
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" && len(p.Versions) == 0 {
 		p.Next += "\n  " + orReplace
 	}
@@ -89,8 +88,54 @@ func (a app) putPage(c *cobra.Command, name string, text []byte, e editFlags) (a
 		const why = "nothing was saved: the text is unchanged since page get, and others have edited %s meanwhile\n  %s"
 		return saved, raw, fmt.Errorf(why, name, orReplace)
 	}
-	if err := file.store(got.after(saved, text, time.Now())); err != nil {
-		file.forget()
+	if a.checkoutsOf(name).add(got.after(saved, text)) != nil {
+		return saved, raw, nil // the earlier ones stay, which is stricter
+	}
+	for _, c := range open {
+		if c.file == got.file || c.isOfPut() && c.isLike(got) {
+			c.remove()
+		}
 	}
 	return saved, raw, nil
+}
+
+// checkoutFor returns the newest checkout, unless it is no safe base for a text.
+func checkoutFor(open []checkout, name, text string) (checkout, error) {
+	got := originOf(open, text)
+	switch {
+	case got.LacksMerged:
+		const why = "nothing was saved: your last put of %s was merged with edits that your text may lack\n  get the page again; %s"
+		return got, fmt.Errorf(why, name, orReplace)
+	case !got.isLike(open[len(open)-1]): // it may also be meant to take those edits back
+		const why = "nothing was saved: your text seems to come from an earlier get of %s, and lacks later edits\n  to merge it with them: --base %s\n  %s"
+		return got, fmt.Errorf(why, name, strings.Join(got.base(), ","), orReplace)
+	}
+	return got, nil
+}
+
+// maxRevisionsToOldName is how far back a put looks for the name under which its page was fetched.
+const maxRevisionsToOldName = 100
+
+// openCheckouts returns the checkouts of a page, also from before somebody else renamed it.
+func (a app) openCheckouts(ctx context.Context, name string) ([]checkout, error) {
+	open, err := a.checkoutsOf(name).load(time.Now())
+	if _, statErr := os.Stat(a.checkoutsOfNode()); err != nil || len(open) > 0 || statErr != nil {
+		return open, err
+	}
+	history, _, _ := a.readHistory(ctx, name, maxRevisionsToOldName, true) // a new page has none, and the save reports other errors
+	asked := map[string]bool{name: true}
+	for _, r := range history.Items {
+		if asked[r.Path] {
+			continue
+		}
+		asked[r.Path] = true
+		earlier, err := a.checkoutsOf(r.Path).load(time.Now())
+		isOfAnotherPage := func(c checkout) bool {
+			return !slices.ContainsFunc(history.Items, func(r api.Revision) bool { return slices.Contains(c.Heads, r.Commit) })
+		}
+		if earlier = slices.DeleteFunc(earlier, isOfAnotherPage); err != nil || len(earlier) > 0 {
+			return earlier, err
+		}
+	}
+	return nil, nil
 }
