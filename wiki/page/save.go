@@ -194,6 +194,9 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		if err := s.findBase(ctx, e); err != nil {
 			return nil, err
 		}
+		if e.Mode == Merge {
+			s.skipRepeat(e, set)
+		}
 		if newer, err = ancestry.NotAncestors(s.byName.store, set, e.Base); err != nil {
 			return nil, err
 		}
