@@ -163,6 +163,9 @@ func (f *flow) resendLetters(ctx context.Context) (result api.Resent, err error)
 	if r.Done+r.Failed > 0 {
 		err = errors.Join(err, table.Put(b.ctx, letters, r.done))
 	}
+	if err == nil {
+		f.progress.setLetters(uint64(r.Failed))
+	}
 	return r.Resent, err
 }
 

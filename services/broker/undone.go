@@ -56,6 +56,11 @@ func (p *progress) noteDrop(kind dropKind, count uint64) {
 
 func (p *progress) noteLetter() { p.change(func() { p.stored.Letters = p.stored.Letters.plus(1) }) }
 
+// setLetters counts only the letters that have failed again.
+func (p *progress) setLetters(count uint64) {
+	p.change(func() { p.stored.Letters = drop{}.plus(count) })
+}
+
 func (d drop) plus(count uint64) drop {
 	if time.Since(d.Last) < dropNoteTime {
 		count += d.Count
@@ -86,7 +91,7 @@ func (p *progress) dropFindings() (all []api.Finding) {
 		text, do := kind.explain(words.Count(d.Count, "message"), api.Flow{Service: p.service, On: pattern})
 		all = append(all, flowFinding(level, p.service, fmt.Sprintf("%s; last seen %s ago", text, words.Duration(age)), do))
 	}
-	if d := p.stored.Letters; time.Since(d.Last) < dropNoteTime {
+	if d := p.stored.Letters; d.Count > 0 && time.Since(d.Last) < dropNoteTime {
 		text := fmt.Sprintf("it gave up %s, the last %s ago; they are kept as dead letters", words.Count(d.Count, "message"), words.Duration(time.Since(d.Last)))
 		all = append(all, flowFinding(api.LevelNote, p.service, text, "once the service works, unless you have done so:  erwik topic resend "+p.service))
 	}

@@ -206,6 +206,11 @@ func TestDeadLettersAreKeptWithoutARule(t *testing.T) {
 			n.subscribe("dead.work?from=start").want("tea")
 			n.wantReport("it gave up 1 message")
 			n.wantReport("erwik topic resend work")
+			n.listenOn("m.a")
+			routetest.New(t, n.Routes(), routetest.Operator()).Do("POST", "dead-letters/work/resend", "").Want(t, 200, "")
+			if got := n.flowReport(); strings.Contains(got, "gave up") {
+				t.Errorf("after the resend, doctor says %q, want no dead letter", got)
+			}
 		})
 	}
 }
