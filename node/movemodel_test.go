@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -86,9 +85,11 @@ func newMoveModel(t *testing.T, seed uint64) *moveModel {
 	m := &moveModel{model: &model{t: t, random: rand.New(rand.NewPCG(seed, 2))}, secrets: map[string]*moveSecret{}}
 	first := startAsOperator(t, Config{Folders: []string{t.TempDir()}})
 	second := startAsOperator(t, Config{Name: "e2", Folders: []string{t.TempDir()}})
-	if first.node.store.Node().Compare(second.node.store.Node()) > 0 { // each has begun a main, and that of the lower ID goes on
+	if first.node.store.Node().Compare(second.node.store.Node()) > 0 { // only the lower ID begins main once both are members
 		first, second = second, first
 	}
+	// The nodes have no link, so their quorums cannot meet. Two leaders would take main from each other every ten seconds.
+	m.must(second.node.quorum.Close())
 	callers := map[string]caller{
 		"root": first.addUser("root", api.RoleAdmin), "visitors": {},
 		"ann": first.addUser("ann", api.RoleEditor), "bob": first.addUser("bob", api.RoleEditor), "eve": first.addExternal("eve", api.RoleEditor),
@@ -109,8 +110,6 @@ func newMoveModel(t *testing.T, seed uint64) *moveModel {
 	for _, kind := range []func(*moveStep){(*moveStep).create, (*moveStep).create, (*moveStep).create, (*moveStep).attach, (*moveStep).attach} {
 		kind(m.stepAt(0))
 	}
-	// The nodes have no link, so their quorums cannot meet. Git is served only where the first decision was made.
-	timing.Until(t, "the first node has begun main", func() bool { return first.node.gitStatus().Decisions > 0 })
 	m.meet()
 	return m
 }
