@@ -109,6 +109,34 @@ func TestBrowserClosesTabAfterSave(t *testing.T) {
 	})
 }
 
+// TestBrowserSendsArrivedDraftAgain: a draft whose save has arrived brings back nothing that a colleague has corrected.
+func TestBrowserSendsArrivedDraftAgain(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := harness.NewNode(t, "elm").Start().AwaitReady()
+		n.MustPut("Page", "one\n\nend\n")
+		var fault atomic.Int32
+		proxy := &harness.Node{Address: proxyTo(t, n, &fault)}
+		b.editor(proxy, "Page")
+		b.write("one", "The price is 10 euros.")
+		fault.Store(loseAnswer)
+		b.click(saveButton)
+		b.awaitText("no answer from this node")
+		b.do(chromedp.Navigate("about:blank"))
+		fault.Store(passSaves)
+		n.AwaitBody("/Page.md", "10 euros")
+		n.MustPut("Page", "The price is 12 euros.\n\nend\n", "current")
+		b.visit(proxy, "/Page", "Your edit of Page waits in this browser")
+		b.click(`.bar a[href*="draft="]`)
+		b.awaitWritten("The price is 10 euros.\n\nend\n")
+		b.awaitEditor()
+		b.write("end", "the end")
+		b.click(saveButton)
+		b.await(pageSaved)
+		wantPageText(n, "Page", "The price is 12 euros.\n\nthe end\n")
+	})
+}
+
 // TestBrowserCancelsAfterLostAnswer: Cancel does not call an edit discarded that the node may have.
 func TestBrowserCancelsAfterLostAnswer(t *testing.T) {
 	t.Parallel()
