@@ -98,7 +98,7 @@ func TestConflictAtTheOldNameStaysVisible(t *testing.T) {
 		edgar.want(200, "GET", path, "", "late words", "another page")
 	}
 	edgar.missesOldWord(old)
-	edgar.overwrite("Notes", "settled")
+	edgar.decide("Notes", "settled")
 	edgar.missesOldWord(old)
 }
 
@@ -123,7 +123,7 @@ func TestEditThatMissedTheMoveStaysVisible(t *testing.T) {
 	}
 	edgar.want(200, "GET", "conflicts", "", "Notes")
 	edgar.missesOldWord(old)
-	edgar.overwrite("Notes", "settled")
+	edgar.decide("Notes", "settled")
 	edgar.missesOldWord(old)
 }
 

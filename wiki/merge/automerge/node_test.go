@@ -126,7 +126,7 @@ func (n *node) read(name page.Name) *page.Page {
 func (n *node) writer() string { return []string{"Ann", "Bob", "Cem", "Dev", "Eli"}[n.id] }
 
 func (n *node) write(name page.Name, text string) storage.Hash {
-	saved, err := n.pages.Save(n.t.Context(), page.Edit{Name: name, Text: []byte(text), Base: n.read(name).Heads, Author: n.writer()})
+	saved, err := n.pages.Save(n.t.Context(), page.Edit{Name: name, Text: []byte(text), Base: n.read(name).Heads, Author: n.writer(), EndsConflict: true})
 	check(n.t, err)
 	return saved.Commit.Hash
 }
