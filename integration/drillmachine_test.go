@@ -137,7 +137,7 @@ func (m *machine) ask(path string, v any) error {
 func (d *drill) save(m *machine, page string) {
 	d.pages[page] = d.newText()
 	delete(d.disputed, page)
-	body, err := json.Marshal(map[string]any{"text": d.pages[page], "base": []string{"current"}})
+	body, err := json.Marshal(map[string]any{"text": d.pages[page], "base": []string{"current"}, "confirm": true})
 	harness.NoError(d.t, err)
 	m.Send(m.operatorKey(), "PUT", "pages/"+page, string(body))
 }

@@ -128,7 +128,7 @@ func (d *singleDrill) workAlone() {
 }
 
 func (d *singleDrill) put(name, text string) error {
-	answer := d.m.Exchange(d.m.operatorKey(), "PUT", "/-/api/v1/pages/"+name, fmt.Sprintf(`{"text":%q,"base":["current"]}`, text))
+	answer := d.m.Exchange(d.m.operatorKey(), "PUT", "/-/api/v1/pages/"+name, fmt.Sprintf(`{"text":%q,"base":["current"],"confirm":true}`, text))
 	if !strings.HasPrefix(answer, "20") {
 		return fmt.Errorf("save %s: %s", name, answer)
 	}

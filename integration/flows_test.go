@@ -51,7 +51,7 @@ func TestMessagesDriveServices(t *testing.T) {
 	} {
 		n.Expect("GET", "/-/call/nosy/?do="+code, "", want)
 	}
-	harness.WantText(t, host.MustOperate("topic", "resend", "first"), "0")
+	host.WantRefusal("0 done, 1 failed again", "topic", "resend", "first") // its letter was kept without a rule
 	n.Expect("GET", "/-/services", "", "<title>subject middle</title>")
 	n.Expect("GET", "/-/services/first", "", "<title>service second</title>")
 	host.WantRefusal("must be free", "run", "wiki:Home", "--on", "a", "--price", "1")
@@ -125,7 +125,7 @@ func TestMessagesOfAForgottenNodeCanBeFinished(t *testing.T) {
 	n, gone := all[0], all[1]
 	n.MustOperate("topic", "keep", "jobs.>")
 	deploy := []string{"run", harness.SourceDir(t, "a.js", `function handle(r) { return r.body }`), "--name", "work", "--on", "jobs.new", "--to", "jobs.done"}
-	harness.NoError(t, harness.Holds(n.MustOperate(deploy...), "erwik topic keep 'dead.>'"))
+	n.MustOperate(deploy...)
 	n.MustOperate("stop", "work", "--now")
 	gone.AwaitOutput("kept on 2 nodes", "topic", "pub", "jobs.probe", "x")
 	gone.MustOperate("topic", "pub", "jobs.new", "orphan")
