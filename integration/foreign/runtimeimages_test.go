@@ -161,7 +161,7 @@ func checkHiddenFiles(t *testing.T, n *harness.Node) {
 
 	// With other files on the volume, it copies nothing, so the warning stays.
 	harness.NoError(t, os.WriteFile(filepath.Join(n.Dir, "volumes/first/app.db"), nil, 0o644))
-	harness.WantText(t, n.MustOperate("redeploy", "first", "--mount", "/data"), "warning: the volume hides files of the image")
+	harness.WantText(t, n.MustOperate("redeploy", "first", "--mount", "/data", "--yes"), "warning: the volume hides files of the image")
 	for _, service := range []string{"shop", "insisting", "first", "wider"} {
 		n.MustOperate("stop", service)
 	}

@@ -121,7 +121,8 @@ func TestRuntimeMountsChange(t *testing.T) {
 		n.WantCall("pad/var/"+name, 200, want)
 	}
 
-	n.MustOperate("redeploy", "pad", "--mount", "")
+	n.WantRefusal("add --mount var", "redeploy", "pad", "--mount", "")
+	n.MustOperate("redeploy", "pad", "--mount", "", "--yes")
 	n.WantCall("pad/var/g?other", 200, "[other]")
 	n.WantCall("pad/scratch?lost", 200, "[lost]")
 	harness.WantText(t, n.MustOperate("redeploy", "pad", "--mount", "var"), "set aside")
