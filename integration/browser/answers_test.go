@@ -45,9 +45,12 @@ func TestBrowserAnswersAndResolves(t *testing.T) {
 
 	b.do(chromedp.EmulateViewport(1280, 900))
 	b.editor(n, "Page")
-	b.typeInto(replyBox, "It is.")
+	b.typeInto(replyBox, "It")
+	n.Send("", "POST", "comments/Page", `{"text": "And the red?"}`) // the threads are replaced while she types
+	b.awaitSaid("Which one?|The left one.|Or not?|And the red?")
+	b.keys(" is.")
 	b.resolveThread()
-	b.awaitSaid("Which one?|The left one.|Or not?|It is.")
+	b.awaitSaid("Which one?|The left one.|Or not?|It is.|And the red?")
 	b.await(`(drafts.of().then((all) => { window.left = all.length; }), window.left === 0)`)
 }
 

@@ -40,9 +40,9 @@
       unsent.reveal(form);
     }
     if (report && !section.querySelector("[data-notified]")) document.getElementById(about)?.append(report);
-    focused.focus({ preventScroll: true });
     document.dispatchEvent(new Event("wiki:times"));
-    mark();
+    mark(); // beside the editor, this shows the threads; a hidden field takes no focus
+    focused.focus({ preventScroll: true });
   }
 
   async function load() {
