@@ -91,7 +91,7 @@ func TestErasedEverywhere(t *testing.T) {
 	})
 	oldBackup, _, _ := e1.BackUp()
 
-	nameAtErasure := "erwik-e2-" + time.Now().UTC().Format("20060102T150405Z")
+	erasedAt := time.Now().UTC().Format("20060102T150405Z")
 	harness.WantText(t, eraseLeak(e1), "5 revisions", "main is rewritten", "change a password")
 	clone := awaitNoLeak(t, after, e1, e2) // e2 builds main only now
 	wantNoLeak(t, synced)
@@ -99,7 +99,8 @@ func TestErasedEverywhere(t *testing.T) {
 	e1.AwaitOutput("e2 has an older backup: erwik-", "erase", "ls")
 	timing.Until(t, "a new backup is written", func() bool {
 		files, _ := filepath.Glob(filepath.Join(backups, "*.backup"))
-		return len(files) > 1 && filepath.Base(slices.Max(files)) > nameAtErasure // on a slow machine, the import has had its own
+		isNew := func(file string) bool { return file[strings.LastIndexByte(file, '-')+1:] > erasedAt }
+		return len(files) > 1 && slices.ContainsFunc(files[1:], isNew) // on a slow machine, the import has had its own
 	})
 
 	harness.Git(t, oldClone, "pull", "-q", "--no-edit", "--allow-unrelated-histories", "-X", "ours")
