@@ -101,7 +101,7 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
 	"github.com/cespare/xxhash":          {"wiki/ui/viewcache"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/lib/calendar", "internal/lib/codepage", "internal/lib/collate", "internal/lib/doctext", "internal/lib/filesys", "internal/lib/i18n", "operate/erase/pattern", "operate/https", "access", "team/comment", "services/runtime", "wiki", "cmd/erwik"},
+	"golang.org/x/text":                  {"internal/lib/calendar", "internal/lib/collate", "internal/lib/doctext", "internal/lib/filesys", "internal/lib/i18n", "internal/lib/textfile", "operate/erase/pattern", "access", "team/comment", "services/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"operate/https", "cmd/erwik", "wiki", "services", "team/notify"},
 	"github.com/dop251/goja":             {"services/runtime"},
 	"github.com/nlnwa/whatwg-url":        {"services/runtime"},

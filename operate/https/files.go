@@ -11,8 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 const (
@@ -48,14 +47,14 @@ func (f files) load() (*tls.Certificate, error) {
 	return &cert, nil
 }
 
-// readPEM decodes a byte order mark, which would hide the first block.
+// readPEM decodes a byte order mark, which would hide the first block. What stands between the blocks need not be UTF-8.
 func readPEM(name string) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxPEM+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewUncheckedReader(file), maxPEM+1))
 	if len(text) > maxPEM {
 		return nil, fmt.Errorf("%s is larger than %d MiB", name, maxPEM>>20)
 	}

@@ -1,30 +1,36 @@
-// This file reads files that consist of text, such as CSV and logs, in UTF-8,
-// UTF-16 or a code page of Windows. Of a long file it reads only the beginning.
+// This file reads files that consist of text, such as CSV and logs.
+// Of a long file it reads only the beginning.
 
 package extract
 
 import (
+	"bytes"
 	"io"
 	"regexp"
 
-	"github.com/erwik/erwik/internal/lib/codepage"
 	"github.com/erwik/erwik/internal/lib/doctext"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 // maxRead bytes fill the text also in UTF-16.
 const maxRead = 2 * doctext.MaxText
 
-// readPlain returns the text of file, which has size bytes.
+// readPlain returns the text of file, which has size bytes. Of a file that is not UTF-8 it returns what can be read
+// nevertheless, which includes the words in ASCII, and notes that something is lost.
 func readPlain(file io.ReaderAt, size int64) (doctext.Text, error) {
 	raw := make([]byte, min(size, maxRead))
 	if n, err := file.ReadAt(raw, 0); n < len(raw) {
 		return doctext.Text{}, err
 	}
-	decoded, err := codepage.OfText(raw).NewDecoder().Bytes(raw)
-	if err != nil || isBinary(decoded) {
+	var out doctext.Collector
+	decoded, err := textfile.Decode(raw)
+	if err != nil {
+		out.Lose(doctext.Damaged)
+		decoded = bytes.ToValidUTF8(textfile.Unchecked(raw), []byte("\ufffd"))
+	}
+	if isBinary(decoded) {
 		return doctext.Text{}, doctext.Damaged
 	}
-	var out doctext.Collector
 	colours := regexp.MustCompile("\x1b\\[[0-9;]*[mK]") // in a log, they would stick to words
 	out.Show(string(colours.ReplaceAll(decoded, nil)))
 	if size > maxRead {

@@ -4,32 +4,24 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/lib/codepage"
 	"github.com/erwik/erwik/internal/lib/doctext"
 )
 
 func TestEncodings(t *testing.T) {
-	const german, chinese = "Größe;Preis\n„Übersicht“;5 €", "姓名,备注\n张三,管理员负责清除积雪。"
-	for _, c := range [][2]string{
-		{"utf-8", german}, {"utf-16", chinese}, {"utf-16le", german}, {"utf-16be", german},
-		{"windows-1252", german}, {"windows-1252", "«été» à l’école, Informação"},
-		{"windows-1250", "Michał;Wrocław;żółć"}, {"windows-1250", "Jiří;Plzeň"},
-		{"windows-1251", "Имя;Заметка\nИван;«Дворник» убирает снег — №5"},
-		{"gbk", chinese}, {"gbk", "姓名,年龄\n张三,30"}, {"big5", "姓名,備註\n張三,管理員負責清除積雪。"},
-		{"shift_jis", "名前,メモ\n佐藤,雪かきをします。"}, {"shift_jis", "名前,年齢,住所\n佐藤太郎,30,東京"},
-		{"euc-kr", "이름,메모\n관리인이 눈을 치웁니다"},
+	for _, c := range []struct {
+		name, raw, want string
+		inPart          bool
+	}{
+		{"UTF-8", "Größe;5 €", "Größe;5 €", false},
+		{"UTF-8 with a mark", "\ufeffGröße", "Größe", false},
+		{"UTF-16 with a mark", "\xff\xfe\xd3\x59\x0d\x54,\x00a\x00", "姓名,a", false},
+		{"Windows-1252", "Gr\xf6\xdfe;Preis\n5 \xb1\xbd mm", "Gr\ufffde;Preis\n5 \ufffd mm", true},
+		{"Windows-1251", "\xcc\xee\xf1\xea\xe2\xe0;Moscow", "\ufffd;Moscow", true},
+		{"UTF-16 without a mark", "a\x00b\x00", "a b", true},
 	} {
-		encoding, err := codepage.Find(c[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		raw, err := encoding.NewEncoder().String(c[1])
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := readPlain(strings.NewReader(raw), int64(len(raw)))
-		if err != nil || got.Parts[0] != c[1] {
-			t.Errorf("%s: got %q, %v, want %q", c[0], got.Parts, err, c[1])
+		got, err := readPlain(strings.NewReader(c.raw), int64(len(c.raw)))
+		if err != nil || got.Parts[0] != c.want || got.Truncated != c.inPart {
+			t.Errorf("%s: got %+v, %v, want %q, in part: %t", c.name, got, err, c.want, c.inPart)
 		}
 	}
 }

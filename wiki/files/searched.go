@@ -47,7 +47,7 @@ func whyUnsearched(lang i18n.Language, state filesearch.State) string {
 	case state.Absent:
 		return lang.T("This file is missing at this node. Search will read it when it arrives.")
 	case state.Truncated:
-		return lang.T("Search finds only some of the text of this file: it is too long, or partly damaged.")
+		return lang.T("Search finds only some of the text of this file: it is too long, partly damaged, or not saved as UTF-8.")
 	}
 	return lang.T("Search has yet to read this file.")
 }

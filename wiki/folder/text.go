@@ -3,15 +3,13 @@ package folder
 import (
 	"bytes"
 
-	"golang.org/x/text/encoding/unicode"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 // form is how a file writes its text.
 type form struct {
-	wide   bool // UTF-16 instead of UTF-8
-	big    bool // its first byte is the high one
-	marked bool // it begins with a byte order mark
-	end    string
+	mark textfile.Mark
+	end  string
 }
 
 // plainForm is the form of new files.
@@ -19,15 +17,12 @@ var plainForm = form{end: "\n"}
 
 // formOf returns the form of a file. If it has several line ends, the most frequent one counts.
 func formOf(raw []byte) form {
-	f := form{end: "\n", big: bytes.HasPrefix(raw, []byte{0xfe, 0xff})}
-	f.wide = f.big || bytes.HasPrefix(raw, []byte{0xff, 0xfe})
-	f.marked = f.wide || bytes.HasPrefix(raw, []byte("\ufeff"))
-	gap := ""
-	if f.wide {
-		gap = "\x00"
-	}
-	crlf := bytes.Count(raw, []byte("\r"+gap+"\n"))
-	switch lf, cr := bytes.Count(raw, []byte("\n"))-crlf, bytes.Count(raw, []byte("\r"))-crlf; {
+	f := form{mark: textfile.MarkOf(raw), end: "\n"}
+	text := textfile.Unchecked(raw)
+	crlf := bytes.Count(text, []byte("\r\n"))
+	lf := bytes.Count(text, []byte("\n")) - crlf
+	cr := bytes.Count(text, []byte("\r")) - crlf
+	switch {
 	case crlf > lf && crlf >= cr:
 		f.end = "\r\n"
 	case cr > lf:
@@ -41,15 +36,5 @@ func (f form) encode(text []byte) ([]byte, error) {
 	if f.end != "\n" {
 		text = bytes.ReplaceAll(text, []byte("\n"), []byte(f.end))
 	}
-	if f.wide {
-		order := unicode.LittleEndian
-		if f.big {
-			order = unicode.BigEndian
-		}
-		return unicode.UTF16(order, unicode.UseBOM).NewEncoder().Bytes(text)
-	}
-	if f.marked {
-		return append([]byte("\ufeff"), text...), nil
-	}
-	return text, nil
+	return f.mark.Encode(text)
 }

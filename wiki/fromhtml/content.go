@@ -2,17 +2,13 @@ package fromhtml
 
 import (
 	"cmp"
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/unicode"
 )
 
 // Document is HTML that was read.
@@ -68,7 +64,7 @@ func Paste(source []byte) (*Document, error) {
 
 // Read reads a file, and finds its title and its text.
 func Read(source []byte) (*Document, error) {
-	source, err := decode(source)
+	source, err := Decode(source)
 	if err != nil {
 		return nil, err
 	}
@@ -109,29 +105,6 @@ func Read(source []byte) (*Document, error) {
 	d.readAnchors(main, offered)
 	d.content = main
 	return d, nil
-}
-
-// ErrCharset means that a text is not in the character set that it names.
-var ErrCharset = errors.New("the character set of the text is unknown; save it as UTF-8")
-
-// declared matches the character set that a file names.
-var declared = regexp.MustCompile(`(?i)charset\s*=\s*["']?([\w-]+)`)
-
-// decode returns the text in UTF-8. Without a character set it is Windows-1252, as browsers
-// assume for old files.
-func decode(source []byte) ([]byte, error) {
-	if utf8.Valid(source) || len(source) > MaxHTML { // parse refuses the latter
-		return source, nil
-	}
-	charset := "windows-1252"
-	if found := declared.FindSubmatch(source[:min(len(source), 2000)]); found != nil {
-		charset = string(found[1])
-	}
-	encoding, err := htmlindex.Get(charset)
-	if err != nil || encoding == unicode.UTF8 {
-		return nil, ErrCharset
-	}
-	return encoding.NewDecoder().Bytes(source)
 }
 
 // mainPart returns the element that has the text of a page, or all of it.

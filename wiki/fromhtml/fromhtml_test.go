@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/fromhtml"
 )
@@ -148,7 +149,11 @@ func TestRead(t *testing.T) {
 			"IT (Office IT)", "Key: IT\n\n## Available Pages:\n\n- [[Install the client]]\n"},
 		{"web site", `<title>Part 1 : Ropes</title><body><nav>menu</nav><header>top</header><main><h1>Ropes</h1><p>Text</p><footer>f</footer></main><footer>foot</footer>`, "Part 1 : Ropes", "# Ropes\n\nText\n"},
 		{"name of the site", "<title>Ropes | Climbing club</title><h1>Ropes</h1>Text", "Ropes", "# Ropes\n\nText\n"},
-		{"Windows-1252", "<h1>Gr\xfcn</h1>", "Grün", "# Grün\n"},
+		{"Windows-1252", "<meta http-equiv=Content-Type content='text/html; charset=ISO-8859-1'><h1>Gr\xfcn</h1>", "Grün", "# Grün\n"},
+		{"declared as in XML", "<?xml version='1.0' encoding='windows-1251'?><p>\xcc\xee\xf1\xea\xe2\xe0", "", "Москва\n"},
+		{"converted to UTF-8", "<meta charset=windows-1252><p>Grün", "", "Grün\n"},
+		{"UTF-16", "\xff\xfeG\x00\xf6\x00", "", "Gö\n"},
+		{"ISO-2022-JP", "<meta charset=ISO-2022-JP><p>\x1b$B$\"\x1b(B", "", "あ\n"},
 		{"Shift JIS", "<meta charset=shift_jis><p>\x82\xa0", "", "あ\n"},
 		{"old page", "<h1>Ropes</h1>Text<hr>More<script>f()</script>", "Ropes", "# Ropes\n\nText\n\n* * *\n\nMore\n"},
 		{"several articles", "<body><article>a</article><article>b</article>", "", "a\n\nb\n"},
@@ -165,8 +170,10 @@ func TestRead(t *testing.T) {
 		})
 	}
 	d, err := fromhtml.Read([]byte(export))
-	if _, err := fromhtml.Read([]byte("<meta charset=utf-8>\x82\xa0")); !errors.Is(err, fromhtml.ErrCharset) {
-		t.Errorf("a wrong character set: %v", err)
+	for _, source := range []string{"<meta charset=utf-8>\x82\xa0", "<p>\xcc\xee\xf1\xea\xe2\xe0", "<p>Write charset=koi8-r. Gr\xfcn"} {
+		if _, err := fromhtml.Read([]byte(source)); !errors.Is(err, textfile.ErrNotUTF8) {
+			t.Errorf("%q: got %v, want %v", source, err, textfile.ErrNotUTF8)
+		}
 	}
 	if err != nil || !slices.Contains(d.Layout, "styles/site.css") || !slices.Contains(d.Layout, "images/icons/bullet_blue.gif") || !slices.Contains(d.Links, "m.pdf") {
 		t.Errorf("%v: links %q, layout %q", err, d.Links, d.Layout)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/merge/unicode15"
@@ -80,9 +81,12 @@ func (j *judge) content(e gitrepo.Edit) error {
 	if err != nil {
 		return err
 	}
+	if err := page.CheckText(text); err != nil { // first, since the commands below would damage UTF-16
+		return fmt.Errorf("%s: %w", e.Path, err)
+	}
 	switch {
 	case !bytes.Equal(before, page.PlainText(before)): // it was cloned like this; saving the edit converts it
-	case bytes.HasPrefix(text, []byte("\ufeff")):
+	case textfile.MarkOf(text) != textfile.NoMark:
 		file := quoted(e.Path)
 		return fmt.Errorf("%s begins with a byte order mark. Remove it: git show HEAD:%s | tail -c +4 >%s && git commit --amend --no-edit %s", e.Path, file, file, file)
 	case bytes.Count(text, []byte("\r")) > bytes.Count(text, []byte("\r\n")):
@@ -90,9 +94,6 @@ func (j *judge) content(e gitrepo.Edit) error {
 		return fmt.Errorf("%s has carriage returns within its lines. Convert them: perl -pi -e 's/\\r\\n?/\\n/g' %s && git commit --amend --no-edit %s", e.Path, file, file)
 	case bytes.IndexByte(text, '\r') >= 0:
 		return fmt.Errorf("%s has lines that end in CR LF. Convert them: git config core.autocrlf input && git add --renormalize . && git commit --amend --no-edit", e.Path)
-	}
-	if err := page.CheckText(text); err != nil {
-		return fmt.Errorf("%s: %w", e.Path, err)
 	}
 	return nil
 }

@@ -107,6 +107,7 @@ func TestRefusedPushes(t *testing.T) {
 		"short name":   {index("100644", "a/GIT~1/config"), "git refuses this name"},
 		"own folder":   {func() { w.write(a, ".erwik/x", "x\n") }, "keeps the folder .erwik for itself"},
 		"not UTF-8":    {func() { w.write(a, "Home.md", "\xff\xfe\xfd") }, "Home.md: "},
+		"UTF-16":       {func() { w.write(a, "Home.md", "\xff\xfea\x00\r\x00\n\x00") }, "it is not UTF-8; save it as UTF-8"},
 		"long page":    {func() { w.write(a, "Home.md", strings.Repeat("x", page.MaxText+1)) }, "Home.md: "},
 		"CR LF":        {func() { w.write(a, "Home.md", "one\r\ntwo\r\n") }, "end in CR LF"},
 		"mark":         {func() { w.write(a, "Home.md", "\ufeffone\n") }, "byte order mark"},

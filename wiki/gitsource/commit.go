@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
-	"golang.org/x/text/encoding/htmlindex"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -31,7 +31,8 @@ func clamp(t time.Time) time.Time {
 	return time.Unix(min(max(t.Unix(), 1), maxSeconds), 0).In(t.Location())
 }
 
-// decode converts text of a commit to UTF-8.
+// decode converts the author or message of a commit to UTF-8. It refuses nothing, because nobody can save an old
+// commit again. Bytes that are neither UTF-8 nor declared count as Latin-1, as they do when git makes a commit.
 func decode(text string, encoding object.MessageEncoding) string {
 	if utf8.ValidString(text) {
 		return text
@@ -39,7 +40,7 @@ func decode(text string, encoding object.MessageEncoding) string {
 	if encoding == "UTF-8" { // also if the commit names none
 		encoding = "windows-1252" // a superset of Latin-1
 	}
-	if e, err := htmlindex.Get(string(encoding)); err == nil {
+	if e, err := textfile.Encoding(string(encoding)); err == nil {
 		if out, err := e.NewDecoder().String(text); err == nil {
 			text = out
 		}

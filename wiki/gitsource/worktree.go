@@ -13,6 +13,8 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing/format/config"
 	"github.com/go-git/go-git/v5/plumbing/format/index"
+
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 // maxGitFile bounds the index, the settings and the lists of patterns of a work tree, each in bytes.
@@ -84,7 +86,7 @@ func (w WorkTree) coreSettings() (*config.Section, error) {
 	for _, p := range append(places, place{w.Common, "config"}) {
 		text, err := readGitFile(p.folder, p.name)
 		if err == nil {
-			err = config.NewDecoder(strings.NewReader(strings.TrimPrefix(text, "\uFEFF"))).Decode(settings)
+			err = config.NewDecoder(textfile.NewUncheckedReader(strings.NewReader(text))).Decode(settings)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read git's file %s: %w", p.name, err)

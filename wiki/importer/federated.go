@@ -10,7 +10,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -20,9 +19,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
@@ -45,8 +44,8 @@ func readPages(path string) (pages []fedwiki.Page, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if text = page.PlainText(text); !utf8.Valid(text) {
-		return nil, errors.New("it is not valid UTF-8; save it as UTF-8")
+	if text, err = textfile.Decode(text); err != nil {
+		return nil, err
 	}
 	var one fedwiki.Page
 	if json.Unmarshal(text, &one) == nil && one.Title != "" && one.Story != nil {

@@ -10,6 +10,7 @@
 package importer
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -96,10 +97,14 @@ func whyUnknown(file *os.File, start string) error {
 			return fmt.Errorf("is packed with %s, which erwik cannot read; unpack it first", packer)
 		}
 	}
-	if _, err := mediawiki.Beginning(file); err != nil {
+	text, err := mediawiki.Beginning(file)
+	if err != nil {
 		return fmt.Errorf("is damaged or incomplete (%w); download or pack it again", err)
 	}
 	if strings.Contains(strings.ToLower(filepath.Base(file.Name())), ".xml") {
+		if bytes.IndexByte(text, 0) >= 0 { // as in UTF-16 without a byte order mark
+			return errors.New("is not UTF-8; save it as UTF-8")
+		}
 		return errors.New("is no dump of MediaWiki, since it does not begin with <mediawiki>. " + sourceHint)
 	}
 	return errors.New("is not a git bundle. " + sourceHint)

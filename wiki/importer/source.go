@@ -84,7 +84,7 @@ type Options struct {
 	Overwrite       bool
 	Base            []string // commits from which the source is derived
 	Branch          string
-	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
+	ZipEncoding     string         // of the names in an archive that are not UTF-8; without it, such an archive is refused
 	Files           string         // the folder with the uploads of a MediaWiki
 	NoHistory       bool           // of another engine, only the current texts count
 	WithPrivate     bool           // what the source held back or closed is imported too

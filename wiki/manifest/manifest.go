@@ -11,8 +11,8 @@ import (
 	"io"
 	"io/fs"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -47,9 +47,9 @@ func read(folder fs.FS) (Manifest, error) {
 
 // Parse reads the content of a manifest's file.
 func Parse(text []byte) (Manifest, error) {
-	text = page.PlainText(text)
-	if !utf8.Valid(text) { // package json would replace the letters of names
-		return Manifest{}, errors.New("it is not valid UTF-8")
+	text, err := textfile.Decode(text)
+	if err != nil {
+		return Manifest{}, err
 	}
 	var v Versioned
 	if err := json.Unmarshal(text, &v); err != nil {

@@ -9,8 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	utf16 "golang.org/x/text/encoding/unicode"
-
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page/editkind"
 )
@@ -200,14 +199,21 @@ func (e *Edit) check() error {
 	return CheckText(e.Text)
 }
 
-// PlainText returns a text as it is saved: its lines end in LF, and it has no byte
-// order mark. A text that begins with the mark of UTF-16 is converted.
-func PlainText(text []byte) []byte {
-	if bytes.HasPrefix(text, []byte{0xff, 0xfe}) || bytes.HasPrefix(text, []byte{0xfe, 0xff}) {
-		if plain, err := utf16.UTF16(utf16.LittleEndian, utf16.ExpectBOM).NewDecoder().Bytes(text); err == nil {
-			text = plain
-		}
+// DecodeText returns the text of a file as it is saved. The error is that of [textfile.Decode].
+func DecodeText(raw []byte) ([]byte, error) {
+	text, err := textfile.Decode(raw)
+	if err != nil {
+		return nil, err
 	}
+	return normalize(text), nil
+}
+
+// PlainText is [DecodeText] for a text that [CheckText] will see: it refuses nothing.
+func PlainText(text []byte) []byte { return normalize(textfile.Unchecked(text)) }
+
+// normalize makes the lines of a decoded text end in LF. It also drops U+FEFF from the beginning, since the next
+// reader would take that for a byte order mark, and so see another text.
+func normalize(text []byte) []byte {
 	text = bytes.TrimLeft(text, "\ufeff")
 	if bytes.IndexByte(text, '\r') < 0 {
 		return text
@@ -222,7 +228,7 @@ func CheckText(text []byte) error {
 	case len(text) > MaxText:
 		return &EditError{Field: "text", Why: fmt.Sprintf("it has %d bytes; a page may have %d", len(text), MaxText), TooLarge: true}
 	case !utf8.Valid(text):
-		return &EditError{Field: "text", Why: "it is not valid UTF-8"}
+		return &EditError{Field: "text", Why: "it is not UTF-8; save it as UTF-8"}
 	case bytes.IndexByte(text, 0) >= 0:
 		return &EditError{Field: "text", Why: "it holds a NUL byte"}
 	}

@@ -7,9 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -39,24 +37,44 @@ func (env *Env) Keyboard() *os.File {
 // maxTextFile bounds a file with settings or a secret, in bytes.
 const maxTextFile = 1 << 20
 
-// ReadTextFile returns the content of the file name, which holds settings or a secret, as [DecodeText] reads it:
-// converted to UTF-8 if it has a byte order mark.
+// ReadTextFile returns the text of the file name, which holds settings or a password, as [ReadText] reads it.
 func ReadTextFile(name string) (string, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return "", err
 	}
 	defer file.Close()
-	return DecodeText(name, file)
+	return ReadText(name, file)
 }
 
-// DecodeText reads file to its end. If the content begins with a byte order mark, it is converted to UTF-8, because
-// Windows PowerShell writes UTF-16. Otherwise the bytes stay as they are, since a secret may be binary. It fails if the
-// result exceeds maxTextFile bytes; name identifies the input in that error.
-func DecodeText(name string, file io.Reader) (string, error) {
-	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
-	if len(text) > maxTextFile {
-		return "", fmt.Errorf("%s: more than %s", name, words.Size(maxTextFile))
+// ReadText reads file to its end, and returns its text as [textfile.Decode] does. Errors call the input name.
+func ReadText(name string, file io.Reader) (string, error) {
+	raw, err := readLimited(name, file)
+	if err != nil {
+		return "", err
 	}
-	return string(text), err
+	text, err := textfile.Decode(raw)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", name, err)
+	}
+	return string(text), nil
+}
+
+// ReadSecretFile is [ReadTextFile] for a secret that may be binary, such as one from /dev/urandom.
+func ReadSecretFile(name string) (string, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	raw, err := readLimited(name, file)
+	return string(textfile.Unchecked(raw)), err
+}
+
+func readLimited(name string, file io.Reader) ([]byte, error) {
+	raw, err := io.ReadAll(io.LimitReader(file, maxTextFile+1))
+	if len(raw) > maxTextFile {
+		return nil, fmt.Errorf("%s: more than %s", name, words.Size(maxTextFile))
+	}
+	return raw, err
 }

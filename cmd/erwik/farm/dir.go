@@ -1,7 +1,6 @@
 package farm
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -68,7 +68,10 @@ func read[T any](d Dir, host, name string) (value T, err error) {
 	if err != nil {
 		return value, err
 	}
-	if err := json.Unmarshal(bytes.TrimPrefix(text, []byte("\ufeff")), &value); err != nil {
+	if text, err = textfile.Decode(text); err != nil {
+		return value, fmt.Errorf("read %s: %w", path, err)
+	}
+	if err := json.Unmarshal(text, &value); err != nil {
 		return value, fmt.Errorf("read %s: %w", path, err)
 	}
 	return value, nil

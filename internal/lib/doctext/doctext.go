@@ -22,7 +22,7 @@ import (
 
 // Version numbers the rules of extraction. Raise it when the same document
 // gives another result, so that stored results are made again.
-const Version = 2
+const Version = 3
 
 // MaxText is the most bytes in the parts of a [Text] together, and MaxHidden
 // the most in its hidden text. A printed page has about 3,000.
@@ -76,7 +76,7 @@ type Text struct {
 	// tracked deletions, comments, properties and the targets of links.
 	Hidden string
 	// Truncated says that some text, visible or hidden, was not read: the
-	// document is too long, or a piece of it is damaged.
+	// document is too long, or a piece of it is damaged or not UTF-8.
 	Truncated bool
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/services/runtime/bundle"
 	"github.com/erwik/erwik/services/runtime/driver"
 )
@@ -175,7 +176,8 @@ func (s source) firstOf(names ...string) string {
 
 // text returns that of a file without its byte order mark and carriage returns, or "".
 func (s source) text(name string) string {
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(s.Texts[name], "\ufeff"))
+	text := textfile.Unchecked([]byte(s.Texts[name])) // the program's own tools judge its encoding
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))
 }
 
 // matching returns the visible files that match a pattern in lower case.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dop251/goja"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/services/runtime/js/inspect"
 )
 
@@ -56,7 +57,7 @@ type handler struct {
 // NewHandler serves the function of a script. It evaluates the script once, to find its mistakes.
 func NewHandler(source string, host Host) (http.Handler, error) {
 	h := &handler{Host: host, outside: newOutside()}
-	source = strings.TrimPrefix(source, "\ufeff")
+	source = string(textfile.Unchecked([]byte(source))) // compile checks it, and allows NUL in a string
 	var needs inspect.Needs
 	if h.Trial || strings.Contains(source, "export") {
 		needs = inspect.Script(source)

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/dop251/goja"
@@ -22,10 +21,10 @@ type script struct{ program *goja.Program }
 
 func compile(source string, strict bool) (script, error) {
 	if !utf8.ValidString(source) {
-		return script{}, errors.New("the script is not UTF-8; save it in that encoding")
+		return script{}, errors.New("the script is not UTF-8; save it as UTF-8")
 	}
 	// A source map comment would make the parser read a file.
-	tree, err := goja.Parse("script", strings.TrimPrefix(source, "\ufeff"), parser.WithDisableSourceMaps)
+	tree, err := goja.Parse("script", source, parser.WithDisableSourceMaps)
 	if err != nil {
 		return script{}, err
 	}

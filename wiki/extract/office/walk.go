@@ -5,13 +5,9 @@ import (
 	"encoding/xml"
 	"io"
 	"strconv"
-	"strings"
 
-	utf "golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
-	"github.com/erwik/erwik/internal/lib/codepage"
 	"github.com/erwik/erwik/internal/lib/doctext"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 const (
@@ -117,8 +113,7 @@ func (d *document) parse(file *zip.File, within visibility, v visitor) error {
 	if size > maxUnpacked {
 		source.limit = min(d.unpacked+maxBeginning, maxUnpacked)
 	}
-	decoder := xml.NewDecoder(transform.NewReader(source, utf.BOMOverride(transform.Nop)))
-	decoder.CharsetReader = decodeCharset
+	decoder := textfile.NewXMLDecoder(source)
 	current := &element{visibility: within}
 	current.parent = current
 	for depth := 0; depth <= maxDepth && !d.out.Full(); {
@@ -151,18 +146,6 @@ func (d *document) parse(file *zip.File, within visibility, v visitor) error {
 		}
 	}
 	return doctext.TooLong
-}
-
-// decodeCharset converts input from the encoding label, which a part declares.
-func decodeCharset(label string, input io.Reader) (io.Reader, error) {
-	if strings.HasPrefix(strings.ToLower(label), "utf") {
-		return input, nil // its byte order mark has been followed
-	}
-	found, err := codepage.Find(label)
-	if err != nil {
-		return nil, err
-	}
-	return found.NewDecoder().Reader(input), nil
 }
 
 // meteredPart fails when the document or the current token is too long.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/beevik/etree"
 
-	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
 const (
@@ -113,7 +113,10 @@ func (r *reducer) read(name string) (*etree.Element, error) {
 	part := etree.NewDocument()
 	part.ReadSettings.MaxDepth = maxDepth
 	if err == nil {
-		err = part.ReadFromBytes(page.PlainText(text))
+		text, err = textfile.Decode(text)
+	}
+	if err == nil {
+		err = part.ReadFromBytes(text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("its part %s is damaged: %w", name, err)

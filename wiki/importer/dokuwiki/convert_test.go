@@ -27,11 +27,13 @@ func TestHistory(t *testing.T) {
 	want(t, oldwikitest.Log(pages["club/a"]), "100 ann (created): one\n200 anonymous (): two\n300 bob (typo): three")
 	want(t, oldwikitest.Log(pages["old"]), "100 ann (): old\n200 bob (): new")
 	want(t, oldwikitest.Log(pages["outside"]), "100  (): first\n101  (): by hand")
-	want(t, pages["latin"][0].Text, "Möwe")
+	if got := pages["latin"]; got != nil {
+		t.Errorf("a page in Latin-1: got %v, want none", got)
+	}
 	want(t, w.Lines(), `
 club:a drops 1 revisions that cannot be read
 gone is skipped: deleted page
-pages/latin.txt drops 1 encodings other than UTF-8, which were read as Windows-1252`)
+pages/latin.txt is refused: it is not UTF-8; save it as UTF-8`)
 	if !slices.Equal(w.Files, []oldwiki.File{{Name: "club/möwe.png", Path: "media/club/m%C3%B6we.png"}}) {
 		t.Errorf("files: %v", w.Files)
 	}

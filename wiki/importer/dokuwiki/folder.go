@@ -23,8 +23,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -207,11 +205,7 @@ func (r *reader) text(name string) (string, error) {
 	if len(content) > maxFile {
 		return strings.Repeat("x", maxFile), nil
 	}
-	content = page.PlainText(content)
-	if !utf8.Valid(content) { // DokuWiki's first versions wrote Latin-1
-		r.wiki.Report.Dropped("encodings other than UTF-8, which were read as Windows-1252", name, 1)
-		content, err = charmap.Windows1252.NewDecoder().Bytes(content)
-	}
+	content, err = page.DecodeText(content)
 	return string(content), err
 }
 

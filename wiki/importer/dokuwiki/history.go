@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
 
@@ -43,9 +44,9 @@ func (r *reader) log(stem string) (changeLog, error) {
 		return log, err
 	}
 	defer file.Close()
-	lines := bufio.NewScanner(file)
+	lines := bufio.NewScanner(textfile.NewUncheckedReader(file)) // as in git, no author or summary refuses a page
 	for lines.Scan() {
-		fields := append(strings.Split(strings.TrimPrefix(lines.Text(), "\ufeff"), "\t"), "", "", "", "", "")
+		fields := append(strings.Split(lines.Text(), "\t"), "", "", "", "", "")
 		at, err := strconv.ParseInt(fields[0], 10, 36)
 		if err != nil || at <= 0 {
 			continue
@@ -94,7 +95,12 @@ func (r *reader) addPage(file string) error {
 	if created != 0 {
 		p.Lineage = fmt.Sprint("dokuwiki ", created)
 	}
-	if revisions, err = r.withCurrent(revisions, file, log); err != nil {
+	revisions, err = r.withCurrent(revisions, file, log)
+	if errors.Is(err, textfile.ErrNotUTF8) || errors.Is(err, textfile.ErrNUL) {
+		r.wiki.Report.Refused(file, err)
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	if err := r.wiki.Add(p, strings.Split(p.Title, ":"), revisions); err != nil {

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"hash/crc32"
 	"io"
 	"io/fs"
@@ -13,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/lib/codepage"
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
 
@@ -114,7 +115,7 @@ func TestArchiveEncodings(t *testing.T) {
 		{"cp866", "Заметки.md"}, {"gbk", "会议记录.md"}, {"big5", "會議記錄.md"}, {"euc-kr", "회의록.md"},
 		{"shift_jis", "テスト表.md"}, {"shift_jis", "議事録.md"},
 	} {
-		codePage, err := codepage.Find(c[0])
+		codePage, err := textfile.Encoding(c[0])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -122,13 +123,17 @@ func TestArchiveEncodings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, chosen := range []string{"", c[0]} {
-			opened, err := openZip(t, zipOf(t, name, ""), chosen)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got := filesOf(t, opened); got != c[1] || (len(opened.Warnings) > 0) != (chosen == "") {
-				t.Errorf("%s as %q: %q, %q", c, chosen, got, opened.Warnings)
+		opened, err := openZip(t, zipOf(t, name, ""), c[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := filesOf(t, opened); got != c[1] || len(opened.Warnings) > 0 {
+			t.Errorf("%s: got %q, %q, want %q and no warning", c[0], got, opened.Warnings, c[1])
+		}
+		for _, wrong := range []string{"", "utf-8"} {
+			_, err := openZip(t, zipOf(t, name, ""), wrong)
+			if !errors.Is(err, ErrNames) || !strings.Contains(err.Error(), "--zip-encoding") {
+				t.Errorf("%s as %q: got %v, want %v, naming --zip-encoding", c[0], wrong, err, ErrNames)
 			}
 		}
 	}
@@ -142,7 +147,7 @@ func TestArchiveHasOneEncoding(t *testing.T) {
 		chosen, want string
 		warns        bool
 	}{
-		{[]string{pictures, screenshot + "\xca\xd7\xd2\xb3"}, "", "Größe 图片 截图首页", true},
+		{[]string{pictures, screenshot + "\xca\xd7\xd2\xb3"}, "gbk", "Größe 图片 截图首页", false},
 		{[]string{pictures, screenshot}, "gbk", "Größe 图片 截图", false},
 		{[]string{pictures}, "gbk", "Größe 图片", true},
 		{[]string{"图片", "截图"}, "", "Größe 图片 截图", false}, // as macOS writes them

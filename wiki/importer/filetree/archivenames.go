@@ -3,13 +3,18 @@ package filetree
 import (
 	"archive/zip"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/internal/lib/codepage"
+	"github.com/erwik/erwik/internal/lib/textfile"
 )
+
+// ErrNames means that the names in an archive are not UTF-8, and that the right encoding was not given.
+var ErrNames = errors.New("the names in the archive are not UTF-8")
 
 // flagUTF8 says that the name of an entry is UTF-8; see appendix D of PKWARE's APPNOTE.
 const flagUTF8 = 1 << 11
@@ -34,26 +39,21 @@ func (a *archive) decodeNames(files []*zip.File) error {
 	if len(unknown) == 0 || a.encoding == "" && utf8.ValidString(all) {
 		return nil
 	}
-	label := a.encoding
-	if label == "" {
-		label = codepage.OfNames(all)
-	}
-	codePage, err := codepage.Find(label)
-	if err != nil {
-		return err
+	if a.encoding == "" {
+		example := names[slices.IndexFunc(names, func(name string) bool { return !utf8.ValidString(name) })]
+		return fmt.Errorf("%w, such as %.200q. Give their encoding with --zip-encoding: cp850 for Western Europe, "+
+			"cp437, cp852, cp866, gbk, big5, shift_jis, euc-kr or another", ErrNames, example)
 	}
 	for _, f := range unknown {
-		f.Name, err = codePage.NewDecoder().String(f.Name)
+		name, err := textfile.DecodeAs(a.encoding, []byte(f.Name))
 		if err != nil {
-			return fmt.Errorf("read a name as %s: %w", label, err)
+			return fmt.Errorf("%w: %.200q: %w. Give another with --zip-encoding", ErrNames, f.Name, err)
 		}
+		f.Name = string(name)
 	}
-	if a.encoding == "" {
-		a.Warnings = append(a.Warnings, fmt.Sprintf("the names in the archive are not UTF-8, and were read as %s, "+
-			"such as %.200q. If that is wrong, choose another encoding with --zip-encoding", label, unknown[0].Name))
-	} else if utf8.ValidString(all) && unknown[0].Name != names[0] {
+	if utf8.ValidString(all) && unknown[0].Name != names[0] {
 		a.Warnings = append(a.Warnings, fmt.Sprintf("the names in the archive were read as %s, such as %.200q. "+
-			"If that should be %.200q, leave out --zip-encoding", label, unknown[0].Name, names[0]))
+			"If that should be %.200q, leave out --zip-encoding", a.encoding, unknown[0].Name, names[0]))
 	}
 	return nil
 }

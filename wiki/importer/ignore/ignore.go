@@ -16,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/importer/inventory"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 const listName = ".gitignore"
@@ -99,8 +100,9 @@ func (dir folder) entry(name string, isDir bool) folder {
 	return dir
 }
 
-// with adds the list in text.
-func (dir folder) with(text string) folder {
+// with adds the list in a file. Git takes any bytes there, so a comment that is not UTF-8 is no reason to refuse it.
+func (dir folder) with(raw []byte) folder {
+	text := string(page.PlainText(raw))
 	dir.lists = slices.Concat(dir.lists, []list{{parse(dir.repository.fold(text)), len(dir.path)}})
 	return dir
 }
@@ -130,8 +132,8 @@ func (f finder) open(dir folder, at string) (folder, error) {
 			return dir, err
 		}
 	}
-	text, err := f.inv.Top().ReadSettings(path.Join(at, listName))
-	return dir.with(text), err
+	raw, err := f.inv.Top().ReadOptional(path.Join(at, listName))
+	return dir.with(raw), err
 }
 
 func (f finder) workTreeAt(at string) (tree gitsource.WorkTree, found bool) {
@@ -167,12 +169,12 @@ func (f finder) top() (folder, error) {
 		return dir, err
 	}
 	for _, parent := range slices.Backward(above) {
-		text, err := parent.ReadSettings(listName)
+		raw, err := parent.ReadOptional(listName)
 		if err != nil {
 			return dir, err
 		}
 		name, _, _ := strings.Cut(parent.ToSource, "/")
-		dir = dir.with(text).entry(name, true)
+		dir = dir.with(raw).entry(name, true)
 	}
 	if dir.isIgnored { // so only its own lists say something about its files
 		dir.isIgnored, dir.lists = false, nil
@@ -188,7 +190,7 @@ func (f finder) topOf(tree gitsource.WorkTree) (folder, error) {
 	}
 	dir := folder{repository: &repository{tracked: map[string]bool{}, ignoresCase: ignoresCase}}
 	for _, text := range texts {
-		dir = dir.with(text)
+		dir = dir.with([]byte(text))
 	}
 	if f.isHistory { // the index may be that of another branch
 		return dir, nil

@@ -25,7 +25,7 @@ var innerStars = regexp.MustCompile(`\*{2,}`)
 
 // parse returns the patterns in the text of a .gitignore.
 func parse(text string) (patterns []pattern) {
-	for line := range strings.Lines(strings.TrimPrefix(text, "\uFEFF")) {
+	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
 		if trimmed := strings.TrimRight(line, " "); trimmed != line && strings.HasSuffix(trimmed, `\`) {
 			line = trimmed + " "

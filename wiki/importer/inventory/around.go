@@ -137,13 +137,23 @@ func (f Folder) FindSettings(name string) (text string, found bool, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", false, nil
 	}
-	return string(page.PlainText(content)), err == nil, err
+	if err != nil {
+		return "", false, err
+	}
+	content, err = page.DecodeText(content)
+	if err != nil {
+		return "", false, fmt.Errorf("%s: %w", f.Describe(name), err)
+	}
+	return string(content), true, nil
 }
 
-// ReadSettings is FindSettings for a file that says nothing if it is missing.
-func (f Folder) ReadSettings(name string) (string, error) {
-	text, _, err := f.FindSettings(name)
-	return text, err
+// ReadOptional returns the bytes of the settings in the file name, which says nothing if it is missing.
+func (f Folder) ReadOptional(name string) ([]byte, error) {
+	content, err := f.Read(name, maxSettings)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return content, err
 }
 
 // maxSettingsDepth is how many folders above the source the settings of a site, or the manifest of an export, are looked for.

@@ -1,11 +1,9 @@
 package inventory
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -13,7 +11,6 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/filesize"
@@ -176,16 +173,15 @@ func (inv *Inventory) AddTitle(ctx context.Context, p Item, text, title string) 
 // DecodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
 func DecodeText(name string, file io.Reader) (string, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, page.MaxText+1))
-	text := page.PlainText(raw)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)
-	case max(len(raw), len(text)) > page.MaxText:
+	}
+	text, err := page.DecodeText(raw)
+	if max(len(raw), len(text)) > page.MaxText { // first, since the limit may have cut a character
 		return "", report.NewRefusal(name, fmt.Errorf("a page has at most %d bytes; split it", page.MaxText))
-	case !utf8.Valid(text):
-		return "", report.NewRefusal(name, errors.New("the text is not valid UTF-8; save it as UTF-8"))
-	case bytes.IndexByte(text, 0) >= 0:
-		return "", report.NewRefusal(name, errors.New("the text contains a NUL byte; remove it, or give the file another ending"))
+	}
+	if err != nil {
+		return "", report.NewRefusal(name, err)
 	}
 	return string(text), nil
 }

@@ -18,9 +18,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
 
@@ -42,24 +40,7 @@ func unpack(dump io.Reader) (io.Reader, error) {
 	case string(magic) == "BZh":
 		plain = bzip2.NewReader(buffered)
 	}
-	return asUTF8(plain)
-}
-
-// asUTF8 decodes UTF-16, which shows itself by a byte order mark or by the zero beside the first "<".
-func asUTF8(plain io.Reader) (io.Reader, error) {
-	buffered := bufio.NewReader(plain)
-	start, err := buffered.Peek(2)
-	if err != nil && err != io.EOF {
-		return nil, err
-	}
-	var unmarked transform.Transformer = transform.Nop
-	switch string(start) {
-	case "\x00<":
-		unmarked = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-	case "<\x00":
-		unmarked = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	return transform.NewReader(buffered, unicode.BOMOverride(unmarked)), nil
+	return plain, nil
 }
 
 var rootElement = regexp.MustCompile(`^(?s:\s|<\?.*?\?>|<!.*?>)*<mediawiki[\s>]`)
@@ -76,7 +57,7 @@ func Beginning(file io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return io.ReadAll(io.LimitReader(plain, 4<<10))
+	return io.ReadAll(io.LimitReader(textfile.NewUncheckedReader(plain), 4<<10))
 }
 
 // reader reads a dump.
@@ -94,8 +75,7 @@ func Read(ctx context.Context, dump io.Reader, w *oldwiki.Wiki, progress func())
 		return nil, err
 	}
 	r := &reader{Site: newSite(w), ctx: ctx, limit: &io.LimitedReader{R: plain, N: maxElement}}
-	r.decoder = xml.NewDecoder(r.limit)
-	r.decoder.CharsetReader = charsetReader
+	r.decoder = textfile.NewXMLDecoder(r.limit)
 	w.Engine, w.Markup = "MediaWiki", r.Site
 	err = r.children(func(root xml.StartElement) error {
 		if root.Name.Local != "mediawiki" {
@@ -121,14 +101,6 @@ func Read(ctx context.Context, dump io.Reader, w *oldwiki.Wiki, progress func())
 		return nil, fmt.Errorf("the dump is damaged or incomplete: %w", err)
 	}
 	return nil, err
-}
-
-// charsetReader accepts the encodings that unpack has handled.
-func charsetReader(charset string, input io.Reader) (io.Reader, error) {
-	if !strings.HasPrefix(strings.ToLower(charset), "utf") {
-		return nil, errors.New("save the dump as UTF-8")
-	}
-	return input, nil
 }
 
 // children calls visit for each element within the current one. It must read the element to its end.

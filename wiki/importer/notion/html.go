@@ -6,7 +6,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
@@ -49,9 +48,9 @@ func (n *Export) EditHTML(file, name string, source []byte) (edited []byte, fron
 }
 
 // parseIfDatabase returns nil for a page with neither a database nor properties, and for one that the conversion will
-// refuse or has to decode.
+// refuse. The source is UTF-8.
 func parseIfDatabase(source []byte) *html.Node {
-	if !bytes.Contains(source, []byte(`"properties"`)) && !bytes.Contains(source, []byte("collection-content")) || !utf8.Valid(source) {
+	if !bytes.Contains(source, []byte(`"properties"`)) && !bytes.Contains(source, []byte("collection-content")) {
 		return nil
 	}
 	if _, err := fromhtml.Read(source); err != nil { // it bounds the tree
@@ -205,6 +204,9 @@ func (n *Export) readProperties(file string) []field {
 	defer content.Close()
 	source, err := io.ReadAll(io.LimitReader(content, fromhtml.MaxHTML+1))
 	if err != nil {
+		return nil
+	}
+	if source, err = fromhtml.Decode(source); err != nil {
 		return nil
 	}
 	root := parseIfDatabase(source)

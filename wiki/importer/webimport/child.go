@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/ownprocess"
 	"github.com/erwik/erwik/wiki/importer"
+	"github.com/erwik/erwik/wiki/importer/filetree"
 )
 
 // Argument makes the program call [Main], if it is the only one.
@@ -34,10 +35,11 @@ type order struct {
 
 // message is a line of a child's output. The last one has a report or an error.
 type message struct {
-	Progress progress
-	Report   *report
-	Error    string
-	IsEmpty  bool // Error is [importer.ErrEmpty]
+	Progress    progress
+	Report      *report
+	Error       string
+	IsEmpty     bool // Error is [importer.ErrEmpty]
+	HasBadNames bool // Error is [filetree.ErrNames]
 }
 
 type progress struct{ Done, Total int }
@@ -85,7 +87,11 @@ func (o order) answer(ctx context.Context, output io.Writer, describe Describer)
 	}
 	result, err := o.run(ctx, describe, func(_ string, done, total int) { send(message{Progress: progress{done, total}}) })
 	if err != nil {
-		send(message{Error: cut(err.Error()), IsEmpty: errors.Is(err, importer.ErrEmpty)})
+		send(message{
+			Error:       cut(err.Error()),
+			IsEmpty:     errors.Is(err, importer.ErrEmpty),
+			HasBadNames: errors.Is(err, filetree.ErrNames),
+		})
 		return
 	}
 	send(message{Report: result})
@@ -96,7 +102,7 @@ func (o order) run(ctx context.Context, describe Describer, onProgress func(stag
 	node := &importer.Remote{Operator: client, Editor: client}
 	// The kind is never detected, because the other kinds read what lies around their file.
 	im, err := importer.Open(ctx, o.File, importer.Folder, importer.Options{
-		Into: o.Into, Overwrite: o.Overwrite, Author: o.Author, Progress: onProgress,
+		Into: o.Into, Overwrite: o.Overwrite, Author: o.Author, ZipEncoding: o.ZipEncoding, Progress: onProgress,
 		Uploaded: true, NoHistory: true, PandocMemory: o.Memory,
 	})
 	if err != nil {

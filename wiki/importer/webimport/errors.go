@@ -15,6 +15,7 @@ var (
 	errTooManyFiles  = api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "use the command erwik import", "the folder has too many files")
 	errFileAndFolder = api.Refuse(http.StatusBadRequest, "bad_request", "choose a file to begin again", "both a file and a folder were chosen")
 	errEmpty         = api.Refuse(http.StatusBadRequest, "bad_request", "choose a file to begin again", "the archive has no files")
+	errNames         = api.Refuse(http.StatusBadRequest, "bad_request", "choose the encoding of its names, and the file again", "the names in the archive are not UTF-8")
 	errNoRoom        = api.Refuse(http.StatusInsufficientStorage, "disk_full", "make room on the node's disk", "the import would use up the disk's reserve")
 	errExpired       = api.Refuse(http.StatusConflict, "conflict", "choose a file to begin again", "the preview has expired")
 	errCancelled     = api.Refuse(http.StatusConflict, "conflict", "choose a file to begin again", "the import was cancelled")

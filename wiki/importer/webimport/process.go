@@ -48,6 +48,8 @@ func (s *Service) runChild(ctx context.Context, o order) (*report, error) {
 		return nil, errTooLarge
 	case last.IsEmpty:
 		return nil, errEmpty
+	case last.HasBadNames:
+		return nil, errNames
 	case last.Error != "":
 		return nil, errors.New(last.Error)
 	}

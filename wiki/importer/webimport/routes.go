@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -27,6 +28,26 @@ type view struct {
 	Problem, Advice string // of Failure
 	Most            string // how large a file may be
 	LacksPandoc     bool
+	Encodings       []zipEncoding // to choose from; only after an archive has been refused for its names
+}
+
+// zipEncoding is a code page in which Windows writes the names in zip archives.
+type zipEncoding struct {
+	Label   string
+	Writing string // what is written in it, in the reader's language
+}
+
+func zipEncodings(lang i18n.Language) []zipEncoding {
+	return []zipEncoding{
+		{"cp850", lang.T("Western European")},
+		{"cp437", lang.T("US English")},
+		{"cp852", lang.T("Central European")},
+		{"cp866", lang.T("Cyrillic")},
+		{"gbk", lang.T("Simplified Chinese")},
+		{"big5", lang.T("Traditional Chinese")},
+		{"shift_jis", lang.T("Japanese")},
+		{"euc-kr", lang.T("Korean")},
+	}
 }
 
 // Routes returns the page, its forms, and what the importer asks about rules.
@@ -54,6 +75,9 @@ func (s *Service) page(c route.Call) (route.Page, error) {
 		v.Problem, v.Advice = lang.Translate(refusal.Detail), lang.Translate(refusal.Next)
 	} else if v.Failure != nil {
 		v.Problem = v.Failure.Error()
+	}
+	if errors.Is(v.Failure, errNames) {
+		v.Encodings = zipEncodings(lang)
 	}
 	c.NoStore()
 	body, err := renderPage(lang, v)

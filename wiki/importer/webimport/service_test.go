@@ -70,10 +70,14 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
-func (s *site) send(name, content string) routetest.Response {
+func (s *site) send(name, content string) routetest.Response { return s.sendEncoded(name, content, "") }
+
+// sendEncoded also says in which encoding the names in an archive are.
+func (s *site) sendEncoded(name, content, encoding string) routetest.Response {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	must(s.t, form.WriteField("into", "In/"))
+	must(s.t, form.WriteField("zip_encoding", encoding))
 	file, err := form.CreateFormFile("file", name)
 	must(s.t, err)
 	fmt.Fprint(file, content)
@@ -146,6 +150,34 @@ func TestPreviewThenImport(t *testing.T) {
 	}
 	if r := s.importAll("notes.zip", archive); r.Pages+r.Files+r.Conflicts != 0 {
 		t.Errorf("its repetition gives %+v", r)
+	}
+}
+
+func TestFormAsksForTheEncodingOfNames(t *testing.T) {
+	s := newSite(t)
+	const choice = `<option value="cp866">Cyrillic (cp866)</option>`
+	form := func() string { return s.web.Do("GET", address, "").Body.String() }
+	if got := form(); strings.Contains(got, choice) {
+		t.Errorf("before a refusal: got %s, want no choice of encodings", got)
+	}
+	archive := zipOf(t, map[string]string{"\x8c\xae\xe1\xaa\xa2\xa0.md": "text"})
+	for _, encoding := range []string{"", "utf-8"} {
+		s.sendEncoded("notes.zip", archive, encoding).Want(t, 303, "")
+		if got := s.settle().Failure; !errors.Is(got, errNames) {
+			t.Fatalf("as %q: got %v, want %v", encoding, got, errNames)
+		}
+		for _, want := range []string{choice, `name="into" value="In"`} {
+			if got := form(); !strings.Contains(got, want) {
+				t.Errorf("as %q: got %s, want %s in it", encoding, got, want)
+			}
+		}
+	}
+	s.sendEncoded("notes.zip", archive, "cp866").Want(t, 303, "")
+	must(t, s.settle().Failure)
+	must(t, s.approve(t.Context(), s.current().ID, routetest.Operator()))
+	done := s.settle()
+	if !s.wiki.Pages.IsLive("In/Москва") {
+		t.Errorf("got %+v, %v, want the page In/Москва", done.Report, done.Failure)
 	}
 }
 

@@ -35,6 +35,8 @@ type upload struct {
 	Into      page.Name
 	Overwrite bool
 	Author    string
+	// ZipEncoding is that of the names in an archive that are not UTF-8, or "".
+	ZipEncoding string
 }
 
 // receive stores the file or the folder of a form, which are its last fields.
@@ -63,7 +65,7 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 		case "overwrite":
 			u.Overwrite = true
 			fields.Set("overwrite", "on")
-		case "into", htmlform.ScreenField:
+		case "into", "zip_encoding", htmlform.ScreenField:
 			value, err := io.ReadAll(io.LimitReader(part, maxField))
 			if err != nil {
 				return u, err
@@ -76,6 +78,7 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 			if u.Into, err = parseFolder(fields.Get("into")); err != nil {
 				return u, err
 			}
+			u.ZipEncoding = fields.Get("zip_encoding")
 			if part.FormName() == folderField {
 				u.File, err = s.storeFolder(ctx, part, parts)
 				return u, err

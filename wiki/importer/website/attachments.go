@@ -3,7 +3,6 @@ package website
 import (
 	"bytes"
 	"cmp"
-	"io"
 	"maps"
 	"path"
 	"regexp"
@@ -12,10 +11,8 @@ import (
 
 	"golang.org/x/net/html"
 
-	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/report"
-	"github.com/erwik/erwik/wiki/page"
 )
 
 // ofPage matches an attachment of Confluence or its preview. The group is the id of the page that has it.
@@ -64,16 +61,14 @@ func (w *Site) noteOwners() error {
 // list of attachments below the content, and the alias on a picture or link within it. The words of other links are
 // an author's prose. The list also shows the id of a page whose file has been renamed, which is added to owners.
 func (w *Site) readRealNames(file string, names, owners map[string]string) error {
-	content, _, err := w.inv.Open(file)
+	text, err := w.readSource(file)
+	if report.IsRefusal(err) {
+		return nil // the conversion of the page reports it
+	}
 	if err != nil {
 		return err
 	}
-	defer content.Close()
-	text, err := io.ReadAll(io.LimitReader(content, fromhtml.MaxHTML))
-	if err != nil {
-		return err
-	}
-	tokens := html.NewTokenizer(bytes.NewReader(page.PlainText(text)))
+	tokens := html.NewTokenizer(bytes.NewReader(text))
 	inList := false
 	for tokens.Next() != html.ErrorToken {
 		tag := tokens.Token()

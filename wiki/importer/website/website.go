@@ -257,6 +257,7 @@ func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
 	return documentOf(name, source)
 }
 
+// readSource returns an HTML file as UTF-8. The error is a *report.Refusal if it cannot become a page.
 func (w *Site) readSource(name string) ([]byte, error) {
 	file, size, err := w.inv.Open(name)
 	if err != nil {
@@ -269,6 +270,9 @@ func (w *Site) readSource(name string) ([]byte, error) {
 	text, err := io.ReadAll(io.LimitReader(file, fromhtml.MaxHTML+1))
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
+	}
+	if text, err = fromhtml.Decode(text); err != nil {
+		return nil, report.NewRefusal(name, err)
 	}
 	return page.PlainText(text), nil
 }

@@ -138,7 +138,7 @@ func (a app) readSubject(request *api.EraseRequest, args []string) (err error) {
 func (a app) readSecretText() (string, error) {
 	keyboard := a.Keyboard()
 	if keyboard == nil {
-		return cli.DecodeText("standard input", a.Stdin)
+		return cli.ReadText("standard input", a.Stdin)
 	}
 	fmt.Fprint(a.Stderr, "Type or paste the text, which is not shown. Then press Ctrl-D: ")
 	defer fmt.Fprintln(a.Stderr)

@@ -64,7 +64,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
 	c.Flags().StringVar(&f.branch, "branch", "", "branch of a git repository or bundle (default: HEAD, main or master)")
 	c.Flags().StringVar(&f.into, "into", "", "put all pages and files below this `PREFIX`")
-	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that declare none, such as cp850 or gbk (default: a guess)")
+	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that declare none, such as cp850 or gbk")
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -37,8 +36,9 @@ func (a app) readText(args []string, allowEmpty bool) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read text: %w", err)
 	}
-	if text = page.PlainText(text); !utf8.Valid(text) {
-		return nil, errNotUTF8
+	text, err = page.DecodeText(text) // before it is sent, because JSON would silently replace what is not UTF-8
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", inputName(args), err)
 	}
 	if len(bytes.TrimSpace(text)) == 0 && !allowEmpty {
 		return nil, errors.New("nothing was saved, because the text is empty. To save an empty page, add --allow-empty. To delete it: erwik page rm")
@@ -75,9 +75,13 @@ func (a app) addEditFlags(e *editFlags, c *cobra.Command) *cobra.Command {
 	return c
 }
 
-// errNotUTF8 refuses the text of a page before it is sent, because encoding it as JSON would silently replace the
-// invalid bytes.
-var errNotUTF8 = errors.New("the text is not valid UTF-8")
+// inputName returns what errors call the input that readInput reads.
+func inputName(args []string) string {
+	if len(args) == 0 || args[0] == "-" {
+		return "standard input"
+	}
+	return args[0]
+}
 
 // printSaved prints the outcome of a request that edited a page, or just returns err if the request failed. It prints
 // the warnings in s, and then a line that begins with verb, as in "saved Home 1a2b3c4d5e". With --json, the node's raw

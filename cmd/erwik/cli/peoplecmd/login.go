@@ -72,7 +72,7 @@ func (a app) readToken() (token string, err error) {
 		fmt.Fprintln(a.Stderr)
 		token = string(typed)
 	} else {
-		token, err = cli.DecodeText("standard input", a.Stdin)
+		token, err = cli.ReadText("standard input", a.Stdin)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read token: %w", err)

@@ -41,7 +41,7 @@ func (a app) readPassword(file string) (password string, err error) {
 		password, err = cli.ReadTextFile(file)
 		password = strings.TrimSpace(password)
 	case a.Keyboard() == nil:
-		password, err = cli.DecodeText("standard input", a.Stdin)
+		password, err = cli.ReadText("standard input", a.Stdin)
 		password = strings.TrimSpace(password)
 	default:
 		password, err = a.askPassword()

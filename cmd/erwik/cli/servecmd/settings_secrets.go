@@ -83,7 +83,7 @@ func (s *settings) secretFiles() []string {
 // readSecret returns the content of a file that holds a secret. The what argument describes the secret in errors, such
 // as "edit token". If the file is missing, the error suggests running create, a shell command that prints a new secret.
 func readSecret(what, file, create string) (string, error) {
-	text, err := cli.ReadTextFile(file)
+	text, err := cli.ReadSecretFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("read %s: %w\n  To create one: %s > %s", what, err, create, words.Quote(file))
 	}

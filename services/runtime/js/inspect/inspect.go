@@ -36,7 +36,7 @@ func among(list, name string) bool { return slices.Contains(strings.Fields(list)
 
 // Script reads a script. A global whose typeof it asks counts as optional.
 func Script(source string) Needs {
-	tree, err := js.Parse(parse.NewInputString(strings.TrimPrefix(source, "\ufeff")), js.Options{})
+	tree, err := js.Parse(parse.NewInputString(source), js.Options{})
 	if err != nil {
 		return Needs{}
 	}
