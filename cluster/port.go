@@ -13,6 +13,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const recordHandshake = 0x16 // first byte of a TLS ClientHello
@@ -113,7 +115,8 @@ func (p *Port) Close() error {
 }
 
 func (p *Port) accept() {
-	wait := 5 * time.Millisecond
+	backoff := task.Backoff{First: 5 * time.Millisecond, Max: time.Second}
+	failures := 0
 	for {
 		conn, err := p.listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -121,15 +124,15 @@ func (p *Port) accept() {
 		}
 		if err != nil { // probably out of file descriptors
 			p.log.Error("accept", "err", err)
+			failures++
 			select {
-			case <-time.After(wait):
+			case <-time.After(backoff.After(failures)):
 			case <-p.closed:
 				return
 			}
-			wait = min(2*wait, time.Second)
 			continue
 		}
-		wait = 5 * time.Millisecond
+		failures = 0
 		p.admit(conn)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -87,7 +88,7 @@ func (n names) checkFree(kind, name, owner string) error {
 // name at their provider, so a name that passes for another login counts as used.
 func (s *State) FreeNameLike(wanted string) string {
 	base := NameLike(wanted, ".")
-	base = cmp.Or(strings.ToValidUTF8(base[:min(len(base), MaxName-10)], ""), "user")
+	base = cmp.Or(clip.To(base, MaxName-10), "user")
 	name := base
 	for i := 2; s.userNames.checkFree("user", name, "") != nil || s.PassesForOther(LikenessKeys(name), "", name); i++ {
 		name = fmt.Sprintf("%s-%d", base, i)

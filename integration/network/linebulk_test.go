@@ -68,7 +68,7 @@ func (s *twoSites) savesPassAttachment() {
 	s.near[1].PutFile("film.bin", harness.RandomBytes(largeBulk))
 	s.savesPass()
 	s.checkStatus(s.near, "Waiting for e.: no commits")
-	s.checkStatus(s.far, `\d+ KiB of 1 file, about \d+ minutes`)
+	s.checkStatus(s.far, `\d+\.\d KiB of 1 file, about \d+ minutes`)
 }
 
 // checkStatus wants all nodes of a site to see both sites, and what waits for the line, and to find no fault.

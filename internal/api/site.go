@@ -116,7 +116,7 @@ func (b *Backlog) Describe() string {
 	case b.FileBytes == 0:
 		parts = append(parts, files)
 	case b.FileBytes < 10<<20:
-		parts = append(parts, fmt.Sprintf("%d KiB of %s", (b.FileBytes+1023)/1024, files))
+		parts = append(parts, words.Size(b.FileBytes)+" of "+files)
 	default:
 		parts = append(parts, fmt.Sprintf("%d MiB of %s", b.FileBytes>>20, files))
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/operate/backup"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/ui/media"
 )
 
 // Screens has what the screens know of their node. Requests call the functions concurrently.
@@ -55,12 +56,7 @@ type parsed struct {
 }
 
 func parse(lang i18n.Language) parsed {
-	size := func(bytes int64) string {
-		if bytes < 1<<20 {
-			return lang.Number(int(bytes+1023)>>10) + " KiB"
-		}
-		return strings.Replace(words.Size(uint64(bytes)), ".", lang.DecimalSign(), 1)
-	}
+	size := func(bytes int64) string { return media.Size(lang, bytes) }
 	t, err := lang.ParseFS(template.New("").Funcs(template.FuncMap{"size": size, "quote": words.Quote}), files, "*.html")
 	return parsed{t, err}
 }

@@ -23,7 +23,7 @@ func TestSiteFindings(t *testing.T) {
 	for _, want := range []string{
 		"here: e1, e2; behind a slow line: e3, e4",
 		"e1 to e3, about 2000 bit/s. Waiting for e3: 2 commits, about 5 seconds.",
-		"Waiting for e1: 200 KiB of 1 file, about 20 minutes",
+		"Waiting for e1: 200.0 KiB of 1 file, about 20 minutes",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in %s", want, got)

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/task"
 )
 
@@ -161,5 +162,5 @@ func line(text string, limit int) string {
 		return text
 	}
 	const more = "…"
-	return strings.ToValidUTF8(text[:limit-len(more)], "") + more
+	return clip.To(text, limit-len(more)) + more
 }

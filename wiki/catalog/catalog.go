@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
@@ -188,7 +189,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 		c.Parsed(p, outline)
 	}
 	if outline.Title != "" {
-		e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
+		e.title = clip.To(outline.Title, maxTitle)
 	}
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 	e.tasks = tasksOf(p, outline)

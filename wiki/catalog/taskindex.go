@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -34,7 +35,7 @@ func assignedTasks(all []markdown.Task) (kept []markdown.Task) {
 			continue
 		}
 		if len(task.Text) > maxTaskText {
-			task.Text = strings.ToValidUTF8(task.Text[:maxTaskText], "") + "…"
+			task.Text = clip.To(task.Text, maxTaskText) + "…"
 		}
 		kept = append(kept, task)
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -216,7 +217,7 @@ func Synopsis(text string) string {
 	const most = 160
 	for _, part := range split(text) {
 		if letters := strings.TrimLeftFunc(part, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '[' }); !strings.HasPrefix(part, "#") && !strings.HasPrefix(part, "```") && letters != "" {
-			return strings.ToValidUTF8(part[:min(len(part), most)], "")
+			return clip.To(part, most)
 		}
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -355,7 +356,7 @@ func (l *leader) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, he
 	author, _, _ := strings.Cut(e.by.Author, " <")
 	summary, _, _ = strings.Cut(summary, "\n")
 	_, err = pages.Save(l.ctx, page.Edit{
-		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
+		Name: name, Text: text, Base: heads, Author: author, Summary: clip.To(summary, page.MaxSummary),
 	})
 	if errors.As(err, new(*page.ConflictError)) || errors.As(err, new(*page.EditError)) || errors.Is(err, scoped.ErrChange) {
 		return false, nil

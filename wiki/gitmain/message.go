@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -110,5 +111,5 @@ func summary(e storage.Revision) string {
 	if first, _, _ := strings.Cut(strings.TrimSpace(coedit.Summary(e.Commit)), "\n"); first != "" {
 		line = shown(e.Path) + ": " + first
 	}
-	return strings.ToValidUTF8(line[:min(len(line), 500)], "")
+	return clip.To(line, 500)
 }

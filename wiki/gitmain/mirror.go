@@ -16,6 +16,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport/client"
 	"github.com/go-git/go-git/v5/plumbing/transport/http"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
 )
@@ -129,6 +130,8 @@ func (m *Main) awaitNews(to remote, last mirrorState) (isClosed bool) {
 func (m *Main) mirror(to remote) {
 	var done mirrorState
 	where := to.address()
+	backoff := task.Backoff{First: 2 * mirrorEvery, Max: mirrorRetry}
+	failures := 0
 	for wait := mirrorEvery; ; {
 		isClosed := m.awaitNews(to, done)
 		if m.ctx.Err() != nil {
@@ -143,11 +146,13 @@ func (m *Main) mirror(to remote) {
 			m.mirrors.Delete(where)
 			m.mirrored.Store(where, tip)
 			done, wait = mirrorState{tip: tip, wasClosed: isClosed}, mirrorEvery
+			failures = 0
 			m.log.Debug("git mirror", "to", where, "commit", tip.String())
 		} else if m.ctx.Err() == nil {
 			m.mirrors.Store(where, err)
 			done.hasFailed = true
-			wait = min(2*wait, mirrorRetry)
+			failures++
+			wait = backoff.After(failures)
 			m.log.Warn("git mirror", "to", where, "err", err, "next_try", wait.String())
 		}
 		select {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -73,7 +74,8 @@ func (m *Main) mergeDue() (delay time.Duration, due bool) {
 
 // reconcile merges other histories into main, until Close.
 func (m *Main) reconcile() {
-	retry := mergeRetry
+	backoff := task.Backoff{First: mergeRetry, Max: maxMergeRetry}
+	failures := 0
 	for m.ctx.Err() == nil && m.await(m.ctx, func() bool { _, due := m.mergeDue(); return due }) {
 		due := false
 		if !m.poll(func(waited time.Duration) bool {
@@ -85,15 +87,16 @@ func (m *Main) reconcile() {
 		}
 		err := m.reconcileOnce()
 		if err == nil || m.ctx.Err() != nil {
-			retry = mergeRetry
+			failures = 0
 			continue
 		}
+		failures++
+		retry := backoff.After(failures)
 		m.log.Warn("another history of the git branch main is not merged yet", "err", err, "next_try", retry.String())
 		strays := m.countStrays() // a history that is lost for good must not delay the next one
 		m.poll(func(waited time.Duration) bool {
 			return waited >= retry || waited >= mergeRetry && m.countStrays() != strays
 		})
-		retry = min(2*retry, maxMergeRetry)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -57,11 +58,7 @@ func cleanAuthor(name, email string) string {
 			}
 			return r
 		}, s)
-		for len(s) > most {
-			_, n := utf8.DecodeLastRuneInString(s)
-			s = s[:len(s)-n]
-		}
-		return strings.TrimSpace(s)
+		return strings.TrimSpace(clip.To(s, most))
 	}
 	name, email = strip(name, page.MaxAuthor), strip(email, page.MaxAuthor)
 	author := "unknown"
@@ -82,7 +79,7 @@ func cleanMessage(s string) string {
 		}
 		return r
 	}, s)
-	s = strings.ToValidUTF8(s[:min(len(s), storage.MaxMessage)], "")
+	s = clip.To(s, storage.MaxMessage)
 	return strings.TrimSpace(s)
 }
 

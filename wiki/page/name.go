@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge/unicode15"
 )
@@ -122,10 +123,7 @@ func cut(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
-	for n > 0 && !utf8.RuneStart(s[n]) {
-		n--
-	}
-	return s[:n] + "…"
+	return clip.To(s, n) + "…"
 }
 
 // Path returns the git path of the page.

@@ -8,6 +8,7 @@ import (
 	"github.com/blevesearch/bleve/v2/document"
 	index "github.com/blevesearch/bleve_index_api"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -61,7 +62,7 @@ func newDocument(p *page.Page, g gist, text string) *document.Document {
 }
 
 func titleOf(name page.Name, outline *markdown.Outline) string {
-	title := strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
+	title := clip.To(outline.Title, maxTitle)
 	if title == "" {
 		return name.Title()
 	}
@@ -115,5 +116,5 @@ func plainText(outline *markdown.Outline) string {
 		}
 	}
 	text := strings.Join(lines, "\n")
-	return strings.ToValidUTF8(text[:min(len(text), maxText)], "")
+	return clip.To(text, maxText)
 }

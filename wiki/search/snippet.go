@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/textfragment"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -281,7 +282,7 @@ func (m marker) snippet(text string) (best stretch) {
 // clipped returns the HTML of a word or of a gap between words, shortened if it is very long.
 func clipped(text string) string {
 	if len(text) > 2*maxWord {
-		text = strings.ToValidUTF8(text[:2*maxWord], "") + "…"
+		text = clip.To(text, 2*maxWord) + "…"
 	}
 	return html.EscapeString(text)
 }

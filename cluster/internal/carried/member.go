@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -83,7 +84,7 @@ func (s Summary) cleaned() Summary {
 }
 
 func cleanText(text string, limit int) string {
-	text = strings.ToValidUTF8(text[:min(len(text), limit)], "")
+	text = clip.To(text, limit)
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return -1

@@ -20,12 +20,17 @@ func Duration(d time.Duration) string {
 	return d.Round(time.Minute).String()
 }
 
-// Size formats a number of bytes.
-func Size(n uint64) string {
-	if n >= 1<<30 {
-		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
+// Size formats a number of bytes, such as "12 bytes" or "1.5 MiB".
+func Size[T int | int64 | uint64](n T) string {
+	switch {
+	case n < 1<<10:
+		return Count(n, "byte")
+	case n < 1<<20:
+		return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))
+	case n < 1<<30:
+		return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
 	}
-	return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
+	return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
 }
 
 // Count formats a count, such as "1 page" or "2 pages".

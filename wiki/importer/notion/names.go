@@ -6,10 +6,10 @@ import (
 	"path"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/importer/filetree"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/website"
@@ -25,10 +25,7 @@ func segmentOf(title string) string {
 		return r
 	}, norm.NFC.String(title))
 	title = strings.TrimLeft(strings.ReplaceAll(title, "/", "-"), "._ ")
-	for len(title) > page.MaxSegment-len(" (abcdef)") {
-		_, size := utf8.DecodeLastRuneInString(title)
-		title = title[:len(title)-size]
-	}
+	title = clip.To(title, page.MaxSegment-len(" (abcdef)"))
 	if title = strings.TrimSpace(title); title == "" {
 		return "Untitled"
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -17,7 +18,7 @@ const maxPart = page.MaxSegment - 20
 func (w *Wiki) Name(parts ...string) string {
 	var kept []string
 	for part := range strings.SplitSeq(strings.Join(parts, "/"), "/") {
-		part = strings.TrimSpace(shorten(strings.Map(withoutControls, part), maxPart))
+		part = strings.TrimSpace(clip.To(strings.Map(withoutControls, part), maxPart))
 		if rest, hidden := strings.CutPrefix(part, "."); hidden {
 			part = "%2E" + rest // as for the files of a folder
 		}
@@ -97,8 +98,4 @@ func withoutControls(r rune) rune {
 		return -1
 	}
 	return r
-}
-
-func shorten(s string, size int) string {
-	return strings.ToValidUTF8(s[:min(len(s), size)], "")
 }

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/page"
@@ -112,12 +113,12 @@ func (w *Wiki) Close() error { return w.spool.close() }
 // Keep stores the text of a revision, and returns the revision for [Wiki.Add].
 func (w *Wiki) Keep(r Revision, text string) (_ Revision, err error) {
 	r.Time = time.Unix(max(1, r.Time.Unix()), 0).UTC() // commits have no earlier time
-	r.Author = shorten(strings.Trim(draft.Clean(r.Author), " \t\n"), page.MaxAuthor)
+	r.Author = clip.To(strings.Trim(draft.Clean(r.Author), " \t\n"), page.MaxAuthor)
 	r.Author = strings.NewReplacer("<", "(", ">", ")").Replace(r.Author)
 	if _, err := page.ParseAuthor(r.Author); err != nil {
 		r.Author = "anonymous"
 	}
-	r.Summary = shorten(strings.Map(withoutControls, draft.Clean(r.Summary)), page.MaxSummary)
+	r.Summary = clip.To(strings.Map(withoutControls, draft.Clean(r.Summary)), page.MaxSummary)
 	text = draft.Clean(text)
 	if len(text) > MaxSource {
 		return r, nil

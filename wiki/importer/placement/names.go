@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -63,7 +64,7 @@ func fitted(title, suffix string) string {
 	}
 	stem := strings.TrimSuffix(title, ending)
 	if room := page.MaxSegment - len(suffix) - len(ending); len(stem) > room {
-		stem = strings.TrimSpace(strings.ToValidUTF8(stem[:room], ""))
+		stem = strings.TrimSpace(clip.To(stem, room))
 	}
 	return stem + suffix + ending
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/importer"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -56,5 +57,5 @@ func cut(text string) string {
 	if len(text) <= maxText {
 		return text
 	}
-	return strings.ToValidUTF8(text[:maxText], "") + " …"
+	return clip.To(text, maxText) + " …"
 }

@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/importer/filetree"
 	"github.com/erwik/erwik/wiki/importer/inventory"
@@ -213,10 +213,7 @@ func nameOfTitle(file, title string) string {
 		return ""
 	}
 	title = strings.TrimLeft(strings.ReplaceAll(title, "/", "-"), "._ ")
-	for len(title) > page.MaxSegment {
-		_, size := utf8.DecodeLastRuneInString(title)
-		title = title[:len(title)-size]
-	}
+	title = clip.To(title, page.MaxSegment)
 	name, err := page.ParseName(strings.TrimSuffix(string(beside), "x") + strings.TrimSpace(title))
 	if err != nil {
 		return ""

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -36,7 +37,7 @@ var titleToName = strings.NewReplacer("/", "-", `\`, "-", "|", "-", "[", "(", "]
 // title. Name fails if the result is no valid name.
 func (n Naming) Name() (page.Name, error) {
 	segment := strings.TrimLeft(titleToName.Replace(cmp.Or(n.fixed, n.Title)), ". ")
-	segment = strings.ToValidUTF8(segment[:min(len(segment), page.MaxSegment)], "")
+	segment = clip.To(segment, page.MaxSegment)
 	return page.ParseName(strings.TrimPrefix(n.Folder+"/"+strings.TrimSpace(segment), "/"))
 }
 

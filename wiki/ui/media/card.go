@@ -10,7 +10,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/server"
-	"github.com/erwik/erwik/wiki/web"
 )
 
 // embeddedFile is the class of the link that package markdown writes for an embedded file that is no picture.
@@ -68,14 +67,10 @@ func (w *writer) kindOf(name string) (kind, label string) {
 	return "other", w.Lang.T("%s file", strings.ToUpper(ending[1:]))
 }
 
-// Size is [web.Size] in a reader's language.
+// Size is [words.Size] in a reader's language.
 func Size(lang i18n.Language, bytes int64) string {
 	if bytes < 1<<10 {
 		return lang.T("%d bytes", bytes)
 	}
-	text := web.Size(bytes)
-	if bytes >= 1<<30 {
-		text = words.Size(uint64(bytes))
-	}
-	return strings.Replace(text, ".", lang.DecimalSign(), 1)
+	return strings.Replace(words.Size(bytes), ".", lang.DecimalSign(), 1)
 }

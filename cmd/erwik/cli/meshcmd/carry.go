@@ -126,7 +126,7 @@ func carriedText(r api.CarryReport) string {
 	if r.Lacks != (api.CarryAmount{}) {
 		line("Missing", carriedAmount(r.Lacks)+", at this node")
 	}
-	line("Went", fmt.Sprintf("%s%s (%s on the stick)", carriedAmount(r.Went), listAfter(", for ", r.For), carriedSize(r.Bytes)))
+	line("Went", fmt.Sprintf("%s%s (%s on the stick)", carriedAmount(r.Went), listAfter(", for ", r.For), words.Size(r.Bytes)))
 	if r.Left != (api.CarryAmount{}) {
 		line("Left here", carriedAmount(r.Left))
 	}
@@ -155,19 +155,10 @@ func carriedAmount(a api.CarryAmount) string {
 		parts = append(parts, words.Count(a.Commits, "commit"))
 	}
 	if a.FileBytes > 0 {
-		parts = append(parts, carriedSize(a.FileBytes)+" of files")
+		parts = append(parts, words.Size(a.FileBytes)+" of files")
 	}
 	if parts == nil {
 		return "nothing new"
 	}
 	return strings.Join(parts, " and ")
-}
-
-// carriedSize formats a number of bytes like [words.Size], but in KiB below 1 MiB, because a sync by USB stick usually
-// transfers far less than that.
-func carriedSize(bytes int64) string {
-	if bytes < 1<<20 {
-		return fmt.Sprintf("%d KiB", (bytes+1023)>>10)
-	}
-	return words.Size(uint64(bytes))
 }

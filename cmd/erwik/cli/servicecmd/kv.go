@@ -144,7 +144,7 @@ func (a app) kvList() *cobra.Command {
 	return a.ForEditor(c, func(c cli.Call) error {
 		if len(c.Args) == 0 {
 			return cli.PrintList(c, "kv", "BUCKET\tKEYS\tUSED\tQUOTA\tOBJECTS", func(b api.Bucket) []string {
-				return []string{b.Bucket, fmt.Sprint(b.Keys), storedSize(b.Used), storedSize(b.Quota), storedSize(b.ObjectBytes)}
+				return []string{b.Bucket, fmt.Sprint(b.Keys), words.Size(b.Used), words.Size(b.Quota), words.Size(b.ObjectBytes)}
 			})
 		}
 		if err := subject.CheckBucket(c.Args[0]); err != nil {
@@ -152,18 +152,9 @@ func (a app) kvList() *cobra.Command {
 		}
 		return cli.PrintList(c, "kv/"+c.Args[0], "KEY\tKIND\tSIZE\tEXPIRES IN", func(k api.Key) []string {
 			if k.Expires.IsZero() {
-				return []string{k.Key, k.Kind, storedSize(k.Size), ""}
+				return []string{k.Key, k.Kind, words.Size(k.Size), ""}
 			}
-			return []string{k.Key, k.Kind, storedSize(k.Size), words.Duration(max(0, time.Until(k.Expires)))}
+			return []string{k.Key, k.Kind, words.Size(k.Size), words.Duration(max(0, time.Until(k.Expires)))}
 		})
 	})
-}
-
-// storedSize formats a number of bytes like [words.Size], but exactly below 1 MiB, because most keys and messages are
-// tiny.
-func storedSize(bytes int64) string {
-	if bytes < 1<<20 {
-		return fmt.Sprint(bytes, " B")
-	}
-	return words.Size(uint64(bytes))
 }

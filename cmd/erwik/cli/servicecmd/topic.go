@@ -161,7 +161,7 @@ func (a app) topicList() *cobra.Command {
 	c := &cobra.Command{Use: "ls", Short: "List the kept subjects, and what this node holds of them", Args: cobra.ExactArgs(0)}
 	return a.ForEditor(c, func(c cli.Call) error {
 		return cli.PrintList(c, "topics", "SUBJECT\tFOR\tMAX\tMESSAGES HERE\tSIZE HERE", func(t api.Topic) []string {
-			return []string{t.Subject, t.For, storedSize(t.MaxBytes), fmt.Sprint(t.Messages), storedSize(t.Bytes)}
+			return []string{t.Subject, t.For, words.Size(t.MaxBytes), fmt.Sprint(t.Messages), words.Size(t.Bytes)}
 		})
 	})
 }
