@@ -15,11 +15,19 @@ import (
 	"github.com/erwik/erwik/internal/lib/calendar"
 )
 
-// dueMark stands before the due date of a task, as in Obsidian's Tasks.
-const dueMark = "📅"
+// dueMarks stand before the due date of a task, as in Obsidian's Tasks. People cannot tell the three apart in a picker.
+const dueMarks = "📅📆🗓"
+
+// countDueMarks returns how many of dueMarks are in source.
+func countDueMarks(source []byte) (n int) {
+	for _, mark := range dueMarks {
+		n += bytes.Count(source, []byte(string(mark)))
+	}
+	return n
+}
 
 // duePattern captures what may be a whole day behind the mark. Package calendar decides whether it is one.
-var duePattern = regexp.MustCompile(dueMark + `[\x{FE0E}\x{FE0F}]?[\t\p{Zs}]*(` +
+var duePattern = regexp.MustCompile(`[` + dueMarks + `][\x{FE0E}\x{FE0F}]?[\t\p{Zs}]*(` +
 	`\d{4}年\d\d?月\d\d?[日号]|` +
 	`(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|` +
 	`\d\d?(?:\.|st|nd|rd|th|er| de)? \pL{3,10}(?:\.| de)? \d{4}|\pL{3,10}\.? \d\d?(?:st|nd|rd|th)?,? \d{4})\b)`)
@@ -63,7 +71,7 @@ type dueTransformer struct{}
 // Transform implements parser.ASTTransformer.
 func (dueTransformer) Transform(root *ast.Document, reader text.Reader, pc parser.Context) {
 	source := reader.Source()
-	if !bytes.Contains(source, []byte(dueMark)) {
+	if countDueMarks(source) == 0 {
 		return
 	}
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // it returns no error
@@ -106,7 +114,7 @@ func (s *renderState) markDueDates(parent ast.Node, source []byte, struck map[as
 func (s *renderState) splitAtDueDates(words *ast.Text, source []byte) {
 	parent, start := words.Parent(), words.Segment.Start
 	written := source[start:words.Segment.Stop]
-	s.budget.spendEach(int64(bytes.Count(written, []byte(dueMark))), 3*costNode)
+	s.budget.spendEach(int64(countDueMarks(written)), 3*costNode)
 	for _, at := range duePattern.FindAllSubmatchIndex(written, -1) {
 		day, err := calendar.Parse(string(written[at[2]:at[3]]))
 		if err != nil { // it stays text

@@ -22,6 +22,9 @@ func TestDueDates(t *testing.T) {
 	const day = "2027-01-15"
 	for words, want := range map[string]string{
 		"a 📅 2027-01-15":                  day,
+		"a 📆 2027-01-15":                  day,
+		"a 🗓 2027-01-15":                  day,
+		"a 🗓\uFE0F 2027-01-15":            day,
 		"a📅2027-01-15请":                   day,
 		"📅\uFE0F\u00A02027-01-15.":        day,
 		"a\n  📅 2027-01-15 10:00":         day,

@@ -5,7 +5,7 @@
 /** @typedef {import("../visual/interface.js").DateOffer} DateOffer */
 
 /** dueDate captures a day behind the mark, in the spellings that the node reads. Code and struck words have none. */
-const dueDate = new RegExp("`[^`]*`|~~.*?~~| ?📅\\p{VS}?\\s*(" + [
+const dueDate = new RegExp("`[^`]*`|~~.*?~~| ?[📅📆🗓]\\p{VS}?\\s*(" + [
   String.raw`\d{4}年\d\d?月\d\d?[日号]`,
   String.raw`\d{4}[-/.]\d\d?[-/.]\d\d?\b`,
   String.raw`\d\d?[-/.]\d\d?[-/.]\d{4}\b`,
