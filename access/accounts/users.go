@@ -175,8 +175,8 @@ func (svc *Service) edited(s *directory.State, id string, request api.UserReques
 		u.Role = request.Role
 		change(audit.Change("role %s", audit.Role(u.Role)), directory.CheckRole(u.Role))
 	}
-	if request.Email != nil && *request.Email != u.Email {
-		u.Email = *request.Email
+	if request.Email != nil && directory.CleanEmail(*request.Email) != u.Email {
+		u.Email = directory.CleanEmail(*request.Email)
 		change(audit.Change("e-mail address"), directory.CheckEmail(u.Email))
 	}
 	if request.OIDCSubject+request.ProxyName != "" {

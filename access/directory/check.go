@@ -30,9 +30,24 @@ func CheckRole(role api.Role) error {
 	return nil
 }
 
-// CheckEmail returns a refusal for anything but a bare address or the empty text.
+// CleanEmail drops the invisible characters that come along when an address is copied from a web page or a chat.
+// Mail does not reach an address with them, and it would pass for another person's.
+func CleanEmail(address string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return r
+	}, address)
+}
+
+// CheckEmail returns a refusal for anything but a bare address without invisible characters, or the empty text.
 func CheckEmail(address string) error {
-	if parsed, err := mail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address || len(address) > MaxSubject) {
+	if address == "" {
+		return nil
+	}
+	parsed, err := mail.ParseAddress(address)
+	if err != nil || parsed.Address != address || address != CleanEmail(address) || len(address) > MaxSubject {
 		return api.BadRequest("email", "%.100q is no address such as name@example.org", address)
 	}
 	return nil

@@ -43,11 +43,26 @@ var (
 	mailHeading = regexp.MustCompile(`(?i)^"?e-?mail\b[^@]*$`)
 	// nameHeading matches that of a column of names, in the languages of the interface.
 	nameHeading = regexp.MustCompile(`(?i)^"?((full|user|login) ?)?(names?|logins?|users?|persons?|people|staff|namen|benutzer|nombres?|noms?|姓名|名字|用户名):?"?$`)
+	// listMarker matches the bullet or number of a list, or the title of a mail's recipients, before the people of a line.
+	listMarker = regexp.MustCompile(`(?i)^(?:[•◦▪●·‣\x{F0B7}]|(?:[-*+–—]|\d{1,3}[.)])[\s\p{Zs}]|(?:to|b?cc|an|kopie|para|à|收件人|抄送)\p{Zs}?[:：])`)
 )
+
+// cleanLine returns a line without what pasting has added: invisible characters, a marker, and spaces at its ends.
+func cleanLine(line string) string {
+	line = strings.Map(func(r rune) rune {
+		isJoiner := r == '\u200c' || r == '\u200d' // names in Persian and in Indian scripts are spelled with these
+		if unicode.Is(unicode.Cf, r) && !isJoiner {
+			return -1
+		}
+		return r
+	}, line)
+	line = listMarker.ReplaceAllString(strings.TrimSpace(line), "")
+	return strings.TrimSpace(line)
+}
 
 // inviteesIn reads list. What it cannot read with certainty becomes an entry that fails [invitee.check].
 func inviteesIn(list string) (all []invitee) {
-	lines := slices.DeleteFunc(api.Map(strings.Split(list, "\n"), strings.TrimSpace), func(line string) bool { return line == "" })
+	lines := slices.DeleteFunc(api.Map(strings.Split(list, "\n"), cleanLine), func(line string) bool { return line == "" })
 	addressed := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !strings.Contains(line, "@") })
 	isTable := slices.ContainsFunc(addressed, isTableRow)
 	for i, line := range lines {
