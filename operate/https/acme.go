@@ -18,12 +18,12 @@ import (
 
 	"golang.org/x/crypto/acme"
 	"golang.org/x/net/idna"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
 	orderTime = 5 * time.Minute
-	// Retries come 1, 5, 21 and 81 minutes after the first failure: authorities allow few failures an hour.
-	firstRetry, retryFactor = time.Minute, 4
 	// Timers stand still while a machine sleeps, so the clock is read at least this often.
 	longestWait = time.Hour
 )
@@ -99,7 +99,7 @@ type authority struct {
 	hosts     []string
 	file      string
 	challenge *atomic.Pointer[tls.Certificate]
-	retry     time.Duration // the last pause after a failure
+	failures  int // of orders, in a row
 }
 
 func (a *authority) refresh(ctx context.Context, current *tls.Certificate) (*tls.Certificate, time.Duration, error) {
@@ -113,14 +113,26 @@ func (a *authority) refresh(ctx context.Context, current *tls.Certificate) (*tls
 		err = fmt.Errorf("order from %s: %w", a.Directory, err)
 	}
 	if wait := a.untilRenewal(cert); wait > 0 {
-		a.retry = 0
+		a.failures = 0
 		return cert, wait, err
 	}
 	if err == nil {
 		err = fmt.Errorf("the new certificate is due for renewal already, by this clock: %s", time.Now().Format(time.RFC3339))
 	}
-	a.retry = min(max(a.retry*retryFactor, firstRetry), longestWait)
-	return cert, a.retry, err
+	a.failures++
+	return cert, pauseAfter(a.failures), err
+}
+
+// pauseAfter returns how long to wait after so many failed orders in a row. Authorities allow few failures an hour.
+// Let's Encrypt also blocks a name that fails for weeks, and forgives one failure a day, so the pause grows to a day.
+func pauseAfter(failures int) time.Duration {
+	first := []time.Duration{time.Minute, 4 * time.Minute, 16 * time.Minute}
+	if failures <= len(first) {
+		return first[failures-1]
+	}
+	const hourly = 24 // pauses of an hour
+	later := task.Backoff{First: 2 * time.Hour, Max: 24 * time.Hour}
+	return max(time.Hour, later.After(failures-len(first)-hourly))
 }
 
 // untilRenewal returns how long cert needs no attention; 0 or less if it is due.
@@ -133,5 +145,5 @@ func (a *authority) untilRenewal(cert *tls.Certificate) time.Duration {
 }
 
 func (a *authority) advice() string {
-	return "make port 443 of " + strings.Join(a.hosts, " and ") + " lead to this node alone; it retries within an hour, and at a restart"
+	return "make port 443 of " + strings.Join(a.hosts, " and ") + " lead to this node alone; it retries at a restart, hourly for a day, and later daily"
 }
