@@ -129,10 +129,18 @@ func (x *folderExport) Enter(files []string) {
 		case e.Gone && x.isUnchanged(file, e):
 			x.gone.Add(file)
 		default:
-			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file}, e.Kind == manifest.Attachment)
+			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file, Base: baseOf(e)}, e.Kind == manifest.Attachment)
 			x.inv.Pin(file)
 		}
 	}
+}
+
+// baseOf returns the commit of which a changed file is an edit. It is "" if the export had several to choose from.
+func baseOf(e manifest.Entry) string {
+	if len(e.Heads) != 1 {
+		return ""
+	}
+	return e.Heads[0].String()
 }
 
 func (x *folderExport) isUnchanged(file string, e manifest.Entry) bool {

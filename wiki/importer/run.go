@@ -120,6 +120,7 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		if err == nil && response.FileLimit != nil {
 			failTooLarge(entries[done:done+len(request.Items)], response.FileLimit)
 		}
+		request.Base = im.request.Base
 		request.Items, done, size = nil, done+len(request.Items), 0
 		im.options.Progress(stage, done, len(entries))
 		return err
@@ -134,14 +135,23 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		}
 		item.Reworded = e.isReworded
 		n := len(item.Text) + len(item.Path) + len(item.Author) + len(item.Summary)
-		if len(request.Items) == api.MaxImportItems || size+n > page.MaxText {
+		if max(len(request.Items), len(request.Base)) == api.MaxImportItems || size+n > page.MaxText {
 			if err := flush(); err != nil {
 				return err
 			}
 		}
+		request.ImportOptions = e.withBase(request.ImportOptions)
 		request.Items, size = append(request.Items, item), size+n
 	}
 	return flush()
+}
+
+// withBase returns o with the commit from which e is derived, if the source names one.
+func (e *entry) withBase(o api.ImportOptions) api.ImportOptions {
+	if e.Base != "" {
+		o.Base = append(slices.Clip(o.Base), e.Base)
+	}
+	return o
 }
 
 func setResults(entries []*entry, response api.ImportResponse) error {

@@ -94,7 +94,7 @@ func (im *Import) startUpload(ctx context.Context, node Node, e *entry, running 
 	}
 	running.start(size, func() error {
 		defer content.Close()
-		response, err := node.Upload(ctx, im.request, item, content, size)
+		response, err := node.Upload(ctx, e.withBase(im.request), item, content, size)
 		if err == nil {
 			err = setResults([]*entry{e}, response)
 		}

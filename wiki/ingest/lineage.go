@@ -15,6 +15,7 @@ const maxCompared = 64
 // lineage is how an item relates to the history of its target.
 type lineage struct {
 	known   bool      // the wiki has had this version since the source's last import
+	stated  bool      // the client names last as the base of the item
 	erased  bool      // the item may be derived from an erased revision
 	base    *revision // from which the item is derived; nil if that is uncertain
 	last    *revision // of this source
@@ -27,7 +28,7 @@ func (l lineage) resemblance(in *incoming) *int {
 	switch {
 	case other == nil || in.isEmpty(in.content):
 		return nil
-	case l.known:
+	case l.known, l.stated: // then no difference suggests another source
 		return new(100)
 	case in.isEmpty(other.content):
 		return nil
@@ -58,9 +59,12 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 			return l, err
 		}
 	}
+	isStated := func(r *revision) bool {
+		hash := r.Hash.String()
+		return slices.ContainsFunc(b.Options.Base, func(digits string) bool { return digits != "" && strings.HasPrefix(hash, digits) })
+	}
 	own := func(r *revision) bool {
-		return r.Import == in.draft.Import || in.First != "" && r.Import != "" && !r.isMarked() ||
-			slices.ContainsFunc(b.Options.Base, func(digits string) bool { return digits != "" && strings.HasPrefix(r.Hash.String(), digits) })
+		return r.Import == in.draft.Import || in.First != "" && r.Import != "" && !r.isMarked() || isStated(r)
 	}
 	history, err := b.history(ctx, t.path, own)
 	if err != nil || len(history) == 0 {
@@ -73,7 +77,7 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 		return lineage{erased: true}, nil
 	}
 	if own(history[0]) {
-		l.last = history[0]
+		l.last, l.stated = history[0], isStated(history[0])
 	}
 	if i := slices.IndexFunc(history, func(r *revision) bool { return r.content == in.content }); i >= 0 && !in.Deleted {
 		if l.known = true; !own(history[0]) {
