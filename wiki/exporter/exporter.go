@@ -56,6 +56,8 @@ type export struct {
 	entries map[string]manifest.Entry // by path: the earlier ones, until they are replaced or removed
 	current map[identity]string       // the paths of what the wiki has, also if it could not be written
 	edited  map[string]bool           // written paths at which a file, if there was one, was not as an export had left it
+
+	isStatusHidden bool // the caller may not see the node, so status has no figures
 }
 
 // identity tells the pages and files of a wiki apart.

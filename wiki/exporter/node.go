@@ -26,6 +26,11 @@ const stillCopying = "the node is still copying the wiki"
 // readStatus finds out whether the node can give the whole wiki, and watches its later answers for that.
 func (e *export) readStatus(ctx context.Context) (err error) {
 	e.status, _, err = apiclient.Get[api.Status](ctx, e.node, "status", nil)
+	if apiclient.Status(err) == http.StatusForbidden {
+		// The caller may read only some folders, as an external user does. Such an export never counts as complete, and
+		// the answers still say whether the node is copying.
+		e.status, e.isStatusHidden, err = api.Status{Ready: true, Partial: true}, true, nil
+	}
 	if err != nil {
 		return err
 	}
@@ -207,7 +212,8 @@ func (e *export) readOrder(ctx context.Context) ([]api.FolderOrder, error) {
 	return list.Items, err
 }
 
-// held reports whether the node had all of some commits when the export began.
+// held reports whether the node had all of some commits when the export began. If its status is hidden, it
+// reports whether the node has them now, which is enough because nothing is pruned then.
 func (e *export) held(ctx context.Context, commits []storage.Hash) (bool, error) {
 	for _, commit := range commits {
 		story, _, err := apiclient.Get[api.Story](ctx, e.node, "commits/"+commit.String(), nil)
@@ -217,7 +223,7 @@ func (e *export) held(ctx context.Context, commits []storage.Hash) (bool, error)
 		if err != nil {
 			return false, err
 		}
-		if story.Sequence == 0 || story.Sequence > e.status.Vector[story.Log] { // it has only heard of it
+		if story.Sequence == 0 || !e.isStatusHidden && story.Sequence > e.status.Vector[story.Log] { // it has only heard of it
 			return false, nil
 		}
 	}
