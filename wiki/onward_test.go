@@ -3,6 +3,7 @@ package wiki_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -50,8 +51,40 @@ func TestSectionIsPrintedInOrder(t *testing.T) {
 	if !inOrder.MatchString(body) || strings.Contains(body, "omega") || strings.Contains(body, "only the first") {
 		t.Errorf("the section reads:\n%s", body)
 	}
-	wantBody(t, w.get("/Book?print"), `href="/Book/B#fn:1"`)
+	wantBody(t, w.get("/Book?print"), `href="#ui:page-2:fn:1"`, `id="ui:page-2:fn:1"`)
 	wantStatus(t, w.get("/Missing?print"), 404)
+}
+
+func TestPrintedSectionStandsByItself(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Book", "[[Book/Part/Two]] [[Book/Part/Two#Größe]] [[Book/Part/Two#Gone]] [[Other]] [old](/Book?history)\n\n## Größe\n")
+	w.put("Book/A", "`<a href=\"/Book\" id=\"x\">`")
+	w.put("Book/Part/Two", "text\n\n## Größe\n\n[up](#größe)\n")
+	w.put("Book/Part/_Template", "Fill me in")
+	w.put("Other", "omega")
+	w.awaitBody(v1+"tree", "Other")
+	body := w.get("/Book?print").Body.String()
+	_, articles, _ := strings.Cut(body, `<nav class="section-contents"`)
+	articles = articles[:strings.LastIndex(articles, "</article>")]
+	var got []string
+	for _, found := range regexp.MustCompile(`data-depth="\d"| href="[^"]*"|<h2 id="ui:page[^"]*"|<h1>[^<]*`).FindAllString(articles, -1) {
+		got = append(got, strings.TrimSpace(found))
+	}
+	want := []string{
+		`data-depth="0"`, `href="#ui%3Apage-0"`, `data-depth="1"`, `href="#ui%3Apage-1"`,
+		`data-depth="1"`, `href="#ui%3Apage-2"`, `data-depth="2"`, `href="#ui%3Apage-3"`,
+		"<h1>Book", `href="#ui:page-3"`, `href="#ui:page-3:gr%C3%B6%C3%9Fe"`, `href="#ui:page-3"`, `href="/Other"`, `href="/Book?history"`,
+		`<h2 id="ui:page-0:größe"`,
+		"<h1>A",
+		"<h1>Part",
+		"<h1>Two", `<h2 id="ui:page-3:größe"`, `href="#ui:page-3:gr%C3%B6%C3%9Fe"`,
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if strings.Contains(body, "Fill me in") || strings.Contains(body, "only the first") {
+		t.Errorf("got %s, want neither the template nor a warning", body)
+	}
 }
 
 func TestPrintedSectionStatesItsLimit(t *testing.T) {

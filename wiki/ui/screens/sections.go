@@ -20,12 +20,13 @@ func (Onward) templateName() string { return "onward" }
 type Section struct {
 	*web.Chrome
 	Pages []SectionPage
-	Total int // of which Pages may be only the first
+	// Total is how many pages the section has, and Printed how many of them are in Pages. Folders count for neither.
+	Total, Printed int
 	// MaxPages and MaxMegabytes are the limits that leave pages out.
 	MaxPages, MaxMegabytes int
 }
 
-// SectionPage is one page of a [Section].
+// SectionPage is one page of a [Section], or the heading of a folder that has none.
 type SectionPage struct {
 	web.Link
 	Depth    int           // 0 at the top of the section
