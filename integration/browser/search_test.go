@@ -29,6 +29,29 @@ func TestBrowserHitOpensAtItsPassage(t *testing.T) {
 	})()`)
 }
 
+// TestBrowserHitOnTheOpenPageLeadsToItsPassage also types in the middle of the page, which must stay where it is.
+func TestBrowserHitOnTheOpenPageLeadsToItsPassage(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	filler := strings.Repeat("Be careful with devices.\n\n", 80)
+	n.MustPut("Policy", filler+"Report *phishing* quickly.\n\n"+filler+"Lock **cabinets** daily.\n\n"+filler)
+	n.AwaitResponse("/-/api/v1/search?q=quickly", "Policy")
+	b := newBrowser(t)
+	b.visit(n, "/Policy", "Be careful")
+	for _, hit := range []struct{ word, element string }{{"phishing", "em"}, {"cabinets", "strong"}, {"phishing", "em"}} {
+		b.script(`scrollTo(0, 600)`)
+		b.await(`scrollY === 600`)
+		b.find(hit.word)
+		b.await(`document.querySelector(".found:not([hidden]) a")?.textContent.includes("` + hit.word + `") && scrollY === 600`)
+		b.do(chromedp.KeyEvent("\r"))
+		b.await(`(() => {
+			const box = document.querySelector(".text ` + hit.element + `")?.getBoundingClientRect();
+			const isListOpen = document.querySelector(".found:not([hidden])");
+			return document.readyState === "complete" && box?.top > 0 && box.bottom < innerHeight && !isListOpen;
+		})()`)
+	}
+}
+
 func TestBrowserQuickSearchPutsDocumentsAboveGuesses(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()

@@ -115,6 +115,12 @@
     e.preventDefault();
   });
   form.addEventListener("submit", (e) => { if (!list.hidden && chosen >= 0 && field.value.trim() === shown) e.preventDefault(); }); // the chosen page opens
+  list.addEventListener("click", (e) => {
+    if (e.target.closest("a")?.pathname !== location.pathname) return;
+    // This page stays, and the browser looks for the passage in it. It would find it in the list first.
+    close();
+    field.blur();
+  });
   document.addEventListener("click", (e) => { if (!form.contains(e.target)) close(); });
   document.addEventListener("keydown", (e) => {
     if (e.ctrlKey || e.metaKey || e.altKey || e.target.closest("input:not([type=checkbox], [type=radio]), textarea, select, [contenteditable]")) return;
