@@ -456,6 +456,8 @@ func TestFileIsReadThrough(t *testing.T) {
 	}
 	if answer := w.do("HEAD", "/-/files/a.txt", ""); answer.Code != 200 || mesh.asked != 1 {
 		t.Errorf("HEAD: %d, asked %d times", answer.Code, mesh.asked)
+	} else if got := answer.Header().Get("Content-Type"); got != "" {
+		t.Errorf("HEAD without the content: got the type %q, want none", got)
 	}
 	mesh.from, mesh.to = far, w.store
 	last := w.get("/-/files/a.txt?gps=keep", "Range", fmt.Sprintf("bytes=%d-", len(data)-10)) // a visitor's also needs the first chunk

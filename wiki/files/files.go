@@ -157,14 +157,15 @@ func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	if r.Method == http.MethodHead {
 		content.until = first
 	}
-	var head []byte
-	if _, known := server.FileTypes[strings.ToLower(extension(name))]; !known || r.Method != http.MethodHead {
-		if v.Manifest.Size > 0 {
-			if err := content.open(int(first / storage.MaxChunk)); err != nil {
-				return err
-			}
+	// HEAD reads the file only for its type, and fetches nothing from other nodes for that.
+	needsContent := server.TypeNeedsContent(string(name))
+	isRead := r.Method != http.MethodHead || needsContent && v.Missing == 0
+	if isRead && v.Manifest.Size > 0 {
+		if err := content.open(int(first / storage.MaxChunk)); err != nil {
+			return err
 		}
 	}
+	var head []byte
 	if len(v.Manifest.Chunks) > 0 && content.chunk != nil && content.index == 0 {
 		head = make([]byte, min(512, content.chunk.Size()))
 		if _, err := content.chunk.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
@@ -179,6 +180,10 @@ func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.Fil
 		disposition = "inline"
 	}
 	header.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": name.Title()}))
+	if needsContent && !isRead { // no header is better than one that GET would contradict
+		header["Content-Type"] = nil // or ServeContent would read the file for it
+		header.Del("Content-Disposition")
+	}
 	http.ServeContent(w, r, "", time.Time{}, io.NewSectionReader(patch.Over(content), 0, v.Manifest.Size))
 	return nil
 }

@@ -52,6 +52,12 @@ func TypeOf(name string, head []byte) (contentType string, inline bool) {
 	return unknownType, false
 }
 
+// TypeNeedsContent reports whether [TypeOf] looks at the beginning of a file with this name.
+func TypeNeedsContent(name string) bool {
+	known, ok := FileTypes[strings.ToLower(path.Ext(name))]
+	return !ok || known == textType
+}
+
 // validText reports whether the beginning of a file is UTF-8 without control
 // characters that no text has; a character that is cut at its end does not
 // count.
