@@ -115,10 +115,8 @@ func (b *Backlog) Describe() string {
 	case b.Files == 0:
 	case b.FileBytes == 0:
 		parts = append(parts, files)
-	case b.FileBytes < 10<<20:
-		parts = append(parts, words.Size(b.FileBytes)+" of "+files)
 	default:
-		parts = append(parts, fmt.Sprintf("%d MiB of %s", b.FileBytes>>20, files))
+		parts = append(parts, words.Size(b.FileBytes)+" of "+files)
 	}
 	if len(parts) == 0 {
 		return "no commits"
