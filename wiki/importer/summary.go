@@ -32,7 +32,8 @@ func (im *Import) Summary() Summary {
 // Warnings returns what the user should know about the source as a whole.
 func (im *Import) Warnings() []string {
 	warnings := im.inventory.Warnings()
-	if len(im.inventory.Pages)+len(im.inventory.History.Tips) == 0 && !im.inventory.HasExcluded() { // an exclusion has better advice
+	hasBetterAdvice := im.inventory.HasExcluded() || len(im.inventory.Report.Refused) > 0
+	if len(im.inventory.Pages)+len(im.inventory.History.Tips) == 0 && !hasBetterAdvice {
 		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
 			"an archive or a dump of a wiki must be imported by itself")
 	}

@@ -156,7 +156,7 @@ func TestPreviewThenImport(t *testing.T) {
 func TestFormAsksForTheEncodingOfNames(t *testing.T) {
 	s := newSite(t)
 	const choice = `<option value="cp866">Cyrillic (cp866)</option>`
-	form := func() string { return s.web.Do("GET", address, "").Body.String() }
+	form := func() string { return s.web.Do("GET", address, "").Body }
 	if got := form(); strings.Contains(got, choice) {
 		t.Errorf("before a refusal: got %s, want no choice of encodings", got)
 	}
