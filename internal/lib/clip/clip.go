@@ -1,10 +1,10 @@
-// Package clip cuts strings to a limit in bytes.
+// Package clip cuts strings to a limit in bytes, and never within a character. The messages of the git branch main are
+// cut by it, so its results must never change.
 package clip
 
 import "strings"
 
-// To returns the first limit bytes of s as valid UTF-8. A character that the limit would split is left out, as are
-// bytes that are not UTF-8. The messages of the git branch main are cut by it, so its results must never change.
+// To returns the first limit bytes of s, without a character that the limit splits and without bytes that are not UTF-8.
 func To(s string, limit int) string {
 	return strings.ToValidUTF8(s[:min(len(s), limit)], "")
 }
