@@ -134,7 +134,7 @@ var importers = map[string][]string{
 	"golang.org/x/oauth2":                {"access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"golang.org/x/tools":                 {"integration/internal/typecheck", "integration/source"},
-	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki"}, // mkdocs.yml; alert rules; front matter
+	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki", "internal/lib/frontmatter"}, // mkdocs.yml; alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "services/runtime", "internal/lib/filesys", "internal/lib/webserver"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "access"}, // property tests

@@ -195,7 +195,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	e.tasks = tasksOf(p, outline)
 	e.properties = outline.FrontMatter().Summary()
 	e.bars, e.builtIn, e.conflict = outline.EscapedBars, p.Starter, p.Conflict
-	e.weight.value, e.weight.isSet = property.Weight(p.Text)
+	e.weight.value, e.weight.isSet = outline.FrontMatter().Weight()
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
 		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki, l.Embed}

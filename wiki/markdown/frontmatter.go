@@ -3,10 +3,11 @@ package markdown
 import (
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/wiki/property"
 )
 
-// Properties are the front matter of a page. Only YAML is read.
+// Properties are the front matter of a page.
 type Properties struct {
 	Aliases []string // further names of the page, for links
 	Tags    []string // without "#"
@@ -20,15 +21,12 @@ type Property struct {
 }
 
 const (
-	maxProperties = 64 << 10 // bytes; longer ones are not read
-	maxValues     = 1000     // of all properties together
+	maxProperties = frontmatter.MaxBytes // longer ones are not read
+	maxValues     = 1000                 // of all properties together
 )
 
-// propertiesOf returns what links and search take from front matter. That is nothing unless all of it is valid YAML.
+// propertiesOf returns what links and search take from front matter.
 func propertiesOf(f property.FrontMatter) (p Properties) {
-	if !f.IsYAML {
-		return p
-	}
 	for _, found := range f.All {
 		p.All = append(p.All, Property{found.Name, found.Values})
 		if isTags(found.Name) {
@@ -40,7 +38,23 @@ func propertiesOf(f property.FrontMatter) (p Properties) {
 	return p
 }
 
-// FrontMatter returns the properties as tables use them: also those in TOML, and those beside a mistake.
+// linksInProperties returns the wikilinks in the front matter of a page, whose parts are given.
+func linksInProperties(source []byte, parts frontmatter.Parts) (links []Reference) {
+	data := parts.Data
+	if len(data) > maxProperties {
+		return nil
+	}
+	offset := len(source) - len(parts.Body) - len(parts.Close) - len(data)
+	for _, at := range propertyLink.FindAllSubmatchIndex(data, maxValues) {
+		isWikilink := at[2] >= 0
+		if isWikilink && (parts.Notation != frontmatter.TOML || property.IsInTOMLText(data[:at[0]])) {
+			links = append(links, wikiReference(string(data[at[2]:at[3]]), offset+at[2]))
+		}
+	}
+	return links
+}
+
+// FrontMatter returns the properties from which [Outline.Properties] are taken.
 func (o *Outline) FrontMatter() property.FrontMatter { return o.frontMatter }
 
 // isTags reports whether a property lists tags.

@@ -66,16 +66,11 @@ type Reference struct {
 // shown has no links. It fails only with the error of ctx.
 func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error) {
 	parts := frontmatter.Cut(source)
-	properties, body := parts.Data, parts.Body
+	body := parts.Body
 	o := &Outline{frontMatter: property.Read(source), source: body}
 	o.Properties = propertiesOf(o.frontMatter)
 	o.Properties.addPageFields(body)
-	for _, at := range propertyLink.FindAllSubmatchIndex(properties, maxValues) {
-		if at[2] >= 0 && len(o.Properties.All) > 0 { // a wikilink; TOML has [[tables]]
-			start := cap(source) - cap(properties) + at[2]
-			o.Links = append(o.Links, wikiReference(string(properties[at[2]:at[3]]), start))
-		}
-	}
+	o.Links = linksInProperties(source, parts)
 	state := newState(ctx, noLinks{})
 	state.outline, state.offset = o, len(source)-len(body)
 	root, err := r.parse(body, state)

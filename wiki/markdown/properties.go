@@ -58,7 +58,7 @@ func (s *renderState) propertyLists(all property.FrontMatter) (shown, technical 
 	var strip, folded strings.Builder
 	inStrip := 0
 	for _, p := range all.All {
-		values := s.propertyValues(p, all.IsYAML)
+		values := s.propertyValues(p)
 		if values == "" {
 			continue
 		}
@@ -73,10 +73,10 @@ func (s *renderState) propertyLists(all property.FrontMatter) (shown, technical 
 	return strip.String(), folded.String(), nil
 }
 
-// propertyValues returns the HTML of all values of a property. Tags lead to their lists, if those have the page.
-func (s *renderState) propertyValues(p property.Property, isIndexed bool) string {
+// propertyValues returns the HTML of all values of a property. Tags lead to their lists.
+func (s *renderState) propertyValues(p property.Property) string {
 	var shown []string
-	if isIndexed && isTags(p.Name) {
+	if isTags(p.Name) {
 		for _, tag := range distinct(splitTags(strings.Join(p.Values, ","))) {
 			shown = append(shown, `<a href="`+html.EscapeString(TagURL(tag))+`" class="tag">#`+html.EscapeString(tag)+"</a>")
 		}

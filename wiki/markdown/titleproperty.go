@@ -24,7 +24,7 @@ type titleProperty struct {
 
 var (
 	// The group of these patterns is the value, with the lines that continue it.
-	yamlTitle   = regexp.MustCompile(`(?im)^["']?title["']?[ \t]*:(?:[ \t]+|\r?$)(.*(?:\n[ \t]+\S.*)*)`)
+	yamlTitle   = yamlTitleBehind("")
 	tomlTitle   = regexp.MustCompile(`(?im)^[ \t]*["']?title["']?[ \t]*=[ \t]*("""(?s:.*?)"""|'''(?s:.*?)'''|.*)`)
 	logseqTitle = regexp.MustCompile(`(?i)^(?:- )?(?:\pL[\pL\pN_.-]*::.*\n[ \t]*)*?title::[ \t]+(.*)`)
 	tomlTable   = regexp.MustCompile(`(?m)^[ \t]*\[`)
@@ -39,6 +39,14 @@ var (
 	otherTypes = regexp.MustCompile(`(?i)^(?:true|false|yes|no|on|off|null|y|n)$`)
 )
 
+// yamlTitleBehind returns the pattern of the title in YAML whose lines all begin with some spaces.
+func yamlTitleBehind(margin string) *regexp.Regexp {
+	return regexp.MustCompile(`(?im)^` + margin + `["']?title["']?[ \t]*:(?:[ \t\xa0]+|\r?$|\b)(.*(?:\n` + margin + `[ \t]+\S.*)*)`)
+}
+
+// maxMargin is how far all properties may be indented, in bytes, for the title to be found.
+const maxMargin = 100
+
 func findTitleProperty(source []byte) titleProperty {
 	parts := frontmatter.Cut(source)
 	body := len(source) - len(parts.Body)
@@ -46,7 +54,11 @@ func findTitleProperty(source []byte) titleProperty {
 	var at []int
 	switch parts.Notation {
 	case frontmatter.YAML:
-		at = yamlTitle.FindSubmatchIndex(data)
+		pattern := yamlTitle
+		if margin := parts.Margin(); len(margin) > 0 && len(margin) <= maxMargin {
+			pattern = yamlTitleBehind(string(margin))
+		}
+		at = pattern.FindSubmatchIndex(data)
 	case frontmatter.TOML:
 		if table := tomlTable.FindIndex(data); table != nil {
 			data = data[:table[0]]

@@ -69,15 +69,18 @@ func (r Review) IsKept() bool { return r.Next != "" || r.Last != "" }
 // Review reads the dates of reviews, under the names that handbooks use.
 func (f FrontMatter) Review() (r Review) {
 	var next, last, every string
-	for _, p := range f.All {
+	var vague *Property // is for the date of the next review, but has words
+	for i, p := range f.All {
 		value := p.earliest()
 		switch FoldName(p.Name) {
-		case ReviewName:
-			if r.Next == "" && isDateOrEmpty(value) { // otherwise it is an opinion, or a state
+		case ReviewName, "review_by":
+			if r.Next == "" && isDateOrEmpty(value) { // otherwise it is an opinion, a state or a person
 				r.Next, next = p.Name, value
 			}
-		case "review_date", "review_by", "review_due", "review_on", "next_review", "next_review_date", "next_review_on":
-			if r.Next == "" {
+		case "review_date", "review_due", "review_on", "next_review", "next_review_date", "next_review_on":
+			if !isDateOrEmpty(value) {
+				vague = &f.All[i]
+			} else if r.Next == "" {
 				r.Next, next = p.Name, value
 			}
 		case "last_reviewed", "last_reviewed_on", "last_reviewed_at", "last_review", "last_review_date", "reviewed", "reviewed_on", "reviewed_at":
@@ -87,6 +90,9 @@ func (f FrontMatter) Review() (r Review) {
 		case "review_in", "review_every", "review_interval", "review_cycle", "review_frequency":
 			every = value
 		}
+	}
+	if r.Next == "" && vague != nil {
+		r.Next, next = vague.Name, vague.first()
 	}
 	r.Every, _ = calendar.ParsePeriod(every) // zero if it is none
 	switch {

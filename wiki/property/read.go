@@ -29,15 +29,16 @@ type span struct {
 	start int // of its first line
 	value int // behind the colon or the equals sign
 	end   int // behind its last line; comments and blank lines that follow are not its own
+	stray int // the start of its first line that looks like no part of a value, or 0
 }
 
 // FrontMatter holds the properties of a page, in their order.
 type FrontMatter struct {
 	All []Property
-	// IsYAML is set if all of it is valid YAML.
-	IsYAML bool
 	// IsCut is set if it is too long to be read whole.
 	IsCut bool
+
+	isValidYAML bool // all of it
 }
 
 // Read returns the properties of a page. A mistake in one of them does not cost the others: its value is taken as
@@ -47,7 +48,7 @@ func Read(text []byte) FrontMatter {
 	switch {
 	case len(parts.Data) == 0:
 		return FrontMatter{}
-	case len(parts.Data) > maxBytes:
+	case len(parts.Data) > frontmatter.MaxBytes:
 		return FrontMatter{IsCut: true}
 	case parts.Notation == frontmatter.TOML:
 		return readTOML(parts).withoutRepeats()
@@ -82,17 +83,36 @@ func (f FrontMatter) withoutRepeats() FrontMatter {
 
 // spansOf finds the properties in data, which is that of parts or its start, by the lines on which they begin.
 func spansOf(parts frontmatter.Parts, data []byte) (all []span) {
-	at := 0
-	for line := range bytes.Lines(data) {
-		words := bytes.TrimSpace(line)
+	at, margin := 0, parts.Margin()
+	for whole := range bytes.Lines(data) {
+		line := bytes.TrimPrefix(whole, margin)
+		end := at + len(whole)
 		if length := parts.KeyLength(line); length > 0 {
-			all = append(all, span{at, at + length, at + len(line)})
-		} else if len(all) > 0 && len(words) > 0 && line[0] != '#' {
-			all[len(all)-1].end = at + len(line)
+			all = append(all, span{start: at, value: end - len(line) + length, end: end})
+		} else if len(all) > 0 && len(bytes.TrimSpace(line)) > 0 && line[0] != '#' {
+			last := &all[len(all)-1]
+			if last.stray == 0 && !bytes.ContainsAny(line[:1], " \t-]}") {
+				last.stray = at
+			}
+			last.end = end
 		}
-		at += len(line)
+		at = end
 	}
 	return all
+}
+
+// strayName stands for the name of lines that belong to no property.
+const strayName = "…"
+
+// withoutStrays cuts the lines that are no data off a property that its notation refuses, so that they do not change
+// its value. They are returned as a property, so that the page still shows them.
+func withoutStrays(data []byte, s span) (own span, strays []Property) {
+	if s.stray == 0 {
+		return s, nil
+	}
+	words := strings.TrimSpace(string(data[s.stray:s.end]))
+	s.end, s.stray = s.stray, 0
+	return s, []Property{{Name: strayName, Values: []string{words}, IsNested: true}}
 }
 
 // asTyped returns a property that its notation refuses, such as "owner: @ann", with the value that its author sees.

@@ -25,12 +25,26 @@ const (
 	maxTOMLJoined  = 100 // lines within long values that look like properties, in one page
 )
 
-// topLevel returns the data of TOML before its first table.
+// topLevel returns the data of TOML before its first table. A line within a long text or a list begins none.
 func topLevel(data []byte) []byte {
-	if table := tomlTable.FindIndex(data); table != nil {
-		return data[:table[0]]
+	for _, table := range tomlTable.FindAllIndex(data, maxTOMLJoined) {
+		endsList := bytes.HasPrefix(bytes.TrimSpace(data[table[1]:]), []byte("]"))
+		if !endsList && !isInLongText(data[:table[0]]) {
+			return data[:table[0]]
+		}
 	}
 	return data
+}
+
+// isInLongText reports whether TOML ends within three quotes.
+func isInLongText(before []byte) bool {
+	return bytes.Count(before, []byte(`"""`))%2 == 1 || bytes.Count(before, []byte("'''"))%2 == 1
+}
+
+// IsInTOMLText reports whether TOML ends within quotes. Elsewhere, two brackets are a table or a list, and no link.
+func IsInTOMLText(before []byte) bool {
+	line := before[bytes.LastIndexByte(before, '\n')+1:]
+	return bytes.Count(line, []byte(`"`))%2 == 1 || bytes.Count(line, []byte("'"))%2 == 1 || isInLongText(before)
 }
 
 // readTOML reads the properties one by one. The tables behind them become one nested property.
@@ -47,12 +61,18 @@ func readTOML(parts frontmatter.Parts) (f FrontMatter) {
 				i = last
 			}
 		}
+		var strays []Property
 		if !ok {
-			p = asTyped(data, spans[i])
+			s, strays = withoutStrays(data, spans[i])
+			p, ok = readOneTOML(data, s)
+		}
+		if !ok {
+			p = asTyped(data, s)
 		}
 		p.Values = p.Values[:min(len(p.Values), left)]
 		left -= len(p.Values)
 		f.All = append(f.All, p)
+		f.All = append(f.All, strays...)
 	}
 	f.IsCut = left <= 0
 	if tables := parts.Data[len(data):]; len(tables) > 0 {
@@ -66,7 +86,7 @@ func readTOML(parts frontmatter.Parts) (f FrontMatter) {
 // opensLines reports whether a value may go on in further lines.
 func opensLines(value []byte) bool {
 	value = bytes.TrimLeft(value, " \t")
-	return bytes.HasPrefix(value, []byte("[")) || bytes.HasPrefix(value, []byte(`"""`)) || bytes.HasPrefix(value, []byte("'''"))
+	return bytes.IndexAny(value, "[{") == 0 || bytes.HasPrefix(value, []byte(`"""`)) || bytes.HasPrefix(value, []byte("'''"))
 }
 
 func readOneTOML(data []byte, s span) (p Property, ok bool) {

@@ -73,7 +73,7 @@ func Remove(text []byte, name string) ([]byte, error) {
 	}
 	d := open(text)
 	data := without(d.Data, append([]span{old.source}, old.repeats...))
-	for line := range bytes.Lines(data) { // a blank line at its start would make it a rule and prose
+	for line := range bytes.Lines(data) { // behind a blank line, mere comments would be a rule and a heading
 		if len(bytes.TrimSpace(line)) > 0 {
 			break
 		}
@@ -114,7 +114,7 @@ func keepsOthers(before, after FrontMatter, name string) bool {
 		return slices.DeleteFunc(slices.Clone(f.All), func(p Property) bool { return p.Name == name })
 	}
 	isSame := func(a, b Property) bool { return a.Name == b.Name && slices.Equal(a.Values, b.Values) }
-	staysValid := after.IsYAML || !before.IsYAML || len(after.All) == 0
+	staysValid := after.isValidYAML || !before.isValidYAML || len(after.All) == 0
 	return staysValid && slices.EqualFunc(others(before), others(after), isSame)
 }
 
@@ -157,7 +157,7 @@ func (d document) added(name string, values []string) []byte {
 	if !isPlain {
 		name = quote(name, '"')
 	}
-	line := strings.TrimRight(name+sign+" "+d.spell(values, false, 0), " ") + d.newline
+	line := string(d.Margin()) + strings.TrimRight(name+sign+" "+d.spell(values, false, 0), " ") + d.newline
 	return slices.Concat(d.Data[:at], []byte(line), d.Data[at:])
 }
 

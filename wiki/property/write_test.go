@@ -32,6 +32,11 @@ var changes = []struct{ page, name, values, want string }{
 	{"title: A: b\nowner: @ann\n", "owner", "bob", "title: A: b\nowner: bob\n"},
 	{"a: &x 1\nb: *x\nc: 2\n", "c", "3", "a: &x 1\nb: *x\nc: 3\n"},
 	{"a: x # c\nb: 1\na: y\n", "a", "y", "a: y # c\nb: 1\n"},
+	{"\na: 1\n\n", "a", "2", "\na: 2\n\n"},
+	{"  a: 1\n  b:\n  - x\n", "a", "2", "  a: 2\n  b:\n  - x\n"},
+	{"  a: 1\n", "b", "2", "  a: 1\n  b: 2\n"},
+	{"a: 1\nb:x\n", "b", "y", "a: 1\nb: y\n"},
+	{"a: 1\nsome words\nb: 1\n", "a", "2", "a: 2\nsome words\nb: 1\n"},
 	{"a: 1\n", "负责人", "张伟", "a: 1\n负责人: 张伟\n"},
 	{"a: 1\n", "Cost: net", "5", "a: 1\n\"Cost: net\": 5\n"},
 	{"\uFEFF---\r\na: 1\r\n---\r\nText\r\n", "b", "2", "\uFEFF---\r\na: 1\r\nb: 2\r\n---\r\nText\r\n"},
@@ -59,7 +64,7 @@ func TestSetChangesOnlyTheValue(t *testing.T) {
 
 func TestSetRefusesWhatItWouldDamage(t *testing.T) {
 	for name, page := range map[string]string{
-		"menu": "menu:\n  a: 1\n", "a": "a: &x 1\nb: *x\n", "": "a: 1\n", "c": "a: \"x\nb: y\"\nc: 1\n", "b\nc": "a: 1\n", "long": "a: " + strings.Repeat("x", maxBytes) + "\n",
+		"menu": "menu:\n  a: 1\n", "a": "a: &x 1\nb: *x\n", "": "a: 1\n", "c": "a: \"x\nb: y\"\nc: 1\n", "b\nc": "a: 1\n", "long": "a: " + strings.Repeat("x", frontmatter.MaxBytes) + "\n",
 	} {
 		if got, err := Set(fenced(page), name, "2"); err == nil {
 			t.Errorf("%q: got %.100q", name, got)
@@ -92,6 +97,10 @@ func TestReviewUnderTheNamesOfHandbooks(t *testing.T) {
 		"last_reviewed_at: \"\"\n":                            " clear; last_reviewed_at: \"2027-01-04\"\n",
 		"reviewed: 2026-01-01\nnext_review: 2026-07-01\n":     "2026-07-01 clear; reviewed: 2027-01-04\nnext_review: 2028-01-04\n",
 		"review: 2027-06-01\nreview: 2027-01-15\n":            "2027-01-15 clear; review: 2028-01-04\n",
+		"review_by: Board\nnext_review: 2026-07-01\n":         "2026-07-01 clear; review_by: Board\nnext_review: 2028-01-04\n",
+		"review_on: site\nnext_review: 2026-07-01\n":          "2026-07-01 clear; review_on: site\nnext_review: 2028-01-04\n",
+		"review_by: Board\n":                                  " clear; review_by: Board\n",
+		"next_review: soon\n":                                 " unclear; next_review: 2028-01-04\n",
 		"review: 3/4/2027\n":                                  " unclear; review: 2028-01-04\n",
 		"last_reviewed: 2026-01-01\nreview_in: 6\n":           " unclear; last_reviewed: 2027-01-04\nreview_in: 6\n",
 		"review: A fine film\nreviewed: true\n":               " clear; review: A fine film\nreviewed: true\n",

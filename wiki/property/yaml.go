@@ -11,9 +11,8 @@ import (
 // readYAML reads all properties at once, so that one may refer to another. If that fails, it reads them one by one.
 func readYAML(parts frontmatter.Parts) FrontMatter {
 	spans, left := spansOf(parts, parts.Data), maxValues
-	var f FrontMatter
-	fields, isValid := yamlFields(parts.Data)
-	f.IsYAML = isValid
+	fields, isValid := frontmatter.YAMLFields(parts.Data)
+	f := FrontMatter{isValidYAML: isValid}
 	if isValid {
 		for i := 0; i+1 < len(fields) && left > 0; i += 2 {
 			p := yamlProperty(fields[i], fields[i+1], &left)
@@ -24,32 +23,28 @@ func readYAML(parts frontmatter.Parts) FrontMatter {
 		}
 	}
 	for i := 0; !isValid && i < len(spans) && left > 0; i++ {
-		p, ok := readOneYAML(parts.Data[spans[i].start:spans[i].end], &left)
-		if !ok {
-			p = asTyped(parts.Data, spans[i])
-			left -= len(p.Values)
-		}
-		p.source = spans[i]
-		f.All = append(f.All, p)
+		f.All = append(f.All, readYAMLAt(parts.Data, spans[i], &left)...)
 	}
 	f.IsCut = left <= 0
 	return f
 }
 
-// yamlFields returns the keys and values of a map, in turns.
-func yamlFields(data []byte) (fields []*yaml.Node, isValid bool) {
-	var root yaml.Node
-	if yaml.Unmarshal(data, &root) != nil {
-		return nil, false
+// readYAMLAt returns one property, and any stray lines behind it.
+func readYAMLAt(data []byte, s span, left *int) []Property {
+	if p, ok := readOneYAML(data[s.start:s.end], left); ok {
+		p.source = s
+		return []Property{p}
 	}
-	if len(root.Content) == 0 { // only comments
-		return nil, true
+	if own, strays := withoutStrays(data, s); strays != nil {
+		return append(readYAMLAt(data, own, left), strays...)
 	}
-	return root.Content[0].Content, root.Content[0].Kind == yaml.MappingNode
+	p := asTyped(data, s)
+	*left -= len(p.Values)
+	return []Property{p}
 }
 
 func readOneYAML(lines []byte, left *int) (p Property, ok bool) {
-	fields, isValid := yamlFields(lines)
+	fields, isValid := frontmatter.YAMLFields(lines)
 	if !isValid || len(fields) != 2 {
 		return p, false
 	}

@@ -23,7 +23,7 @@ import (
 )
 
 // format is the number of the index's format. Change it with the fields, the words or the set of valid names.
-const format = "10"
+const format = "11"
 
 // formatName is the file with that number, so that an index of another format need not be opened.
 const formatName = "format"

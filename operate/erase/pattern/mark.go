@@ -22,7 +22,7 @@ const (
 
 // Replace puts a mark that forms no syntax in the place of each match.
 func (p *Pattern) Replace(content []byte) []byte {
-	body := frontmatter.Length(content)
+	body := frontmatter.FrozenLength(content)
 	isDefined := bytes.Contains(content, []byte(format.ErasedMark+":")) // all such marks may be links
 	diagrams := diagramsIn(content)
 	return p.replace(content, func(s span) string {

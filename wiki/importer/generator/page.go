@@ -21,6 +21,7 @@ type sitePage struct {
 
 // readPage reads front matter in YAML, TOML or JSON.
 func readPage(text string, now time.Time) *sitePage {
+	text = strings.TrimLeft(text, "\uFEFF \t\r\n") // Hugo finds front matter behind blank lines
 	p := &sitePage{values: map[string][]string{}, data: string(frontmatter.Cut([]byte(text)).Data), now: now}
 	properties := property.Read([]byte(text))
 	for _, found := range properties.All {

@@ -40,7 +40,7 @@ func (x syntax) frontMatterOf(text string) string {
 	if x != (syntax{}) || !strings.HasPrefix(text, "---") && !strings.HasPrefix(text, "+++") {
 		return ""
 	}
-	return text[:frontmatter.Length([]byte(text))]
+	return text[:frontmatter.FrozenLength([]byte(text))]
 }
 
 // read fills in the block with which a text begins.

@@ -44,7 +44,7 @@ func cutFrontMatter(text string) (front, body string) {
 	if !strings.HasPrefix(text, "---") && !strings.HasPrefix(text, "+++") {
 		return "", text
 	}
-	end := frontmatter.Length([]byte(text))
+	end := frontmatter.FrozenLength([]byte(text))
 	return text[:end], text[end:]
 }
 

@@ -1,6 +1,7 @@
 // Keeps the cursor where the writer can see it, and moves it over what the writer sees.
 import { EditorSelection } from "@codemirror/state";
 import { isDivider, isOpaque } from "../markdown/blocks.js";
+import { beginsWithProperties, mostProperties } from "../markdown/front-matter.js";
 import { cellAt, readTable, textOfCell } from "../markdown/table.js";
 import { extendCells } from "./cells.js";
 import { blockAt, cellWith, endOf, excerptAround, lastIndexOf, placeOf, pointAt, selectedWhole, selectionIn, startOf } from "./excerpt.js";
@@ -166,7 +167,7 @@ export const moveCursor = (isForward, step, extend) => (state) => {
 export const selectAll = (state) => select(hasProperties(state) ? state.field(layout).units[1]?.from ?? 0 : 0, state.doc.length);
 
 /** @param {EditorState} state */
-export const hasProperties = (state) => /^(---|\+\+\+)\n\S/.test(state.sliceDoc(0, 5));
+export const hasProperties = (state) => /^[-+]{3}/.test(state.sliceDoc(0, 3)) && beginsWithProperties(state.sliceDoc(0, mostProperties));
 
 /**
  * Returns the first place in text, where a cursor opens no source.

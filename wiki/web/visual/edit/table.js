@@ -2,7 +2,7 @@
 import { newBlock } from "../markdown/blocks.js";
 import { marginOf } from "../markdown/container.js";
 import { readTable, textOfCell } from "../markdown/table.js";
-import { titlePlace } from "../markdown/title.js";
+import { titlePlace } from "../markdown/front-matter.js";
 import { difference } from "../markdown/write.js";
 import { cellWith, checked, commit, endOf, excerptAround, refuse, startOf } from "./excerpt.js";
 import { changesAround } from "./kept.js";

@@ -95,9 +95,7 @@ const frontMatter = {
   name: "FrontMatter",
   before: "Figure",
   parse(cx, line) {
-    const fence = line.text.trimEnd();
-    if (cx.lineStart > 0 || fence !== "---" && fence !== "+++" || cx.peekLine().trim() === "") return false;
-    return readFigure(cx, line, fence === "---" ? /^(---|\.\.\.)$/ : /^\+\+\+$/);
+    return cx.lineStart === 0 && readFigure(cx, line, line.text[0] === "-" ? /^(---|\.\.\.)$/ : /^\+\+\+$/);
   },
 };
 
@@ -108,5 +106,5 @@ export const blockParser = commonmark.configure([Table, {
   parseBlock: [figure],
 }]);
 
-/** The parser for the start of a page. */
+/** The parser for the start of a page that has properties. */
 export const firstBlockParser = blockParser.configure({ parseBlock: [frontMatter] });

@@ -1,5 +1,6 @@
 // Reads a part of a page as the flat list of blocks that the writer sees.
 import { blockParser, firstBlockParser } from "./block-syntax.js";
+import { beginsWithProperties } from "./front-matter.js";
 import { isItem, marginOf, matchMargin, openedBetween } from "./container.js";
 import { withPlainHeaders } from "./row.js";
 
@@ -326,7 +327,7 @@ export function itemBegunBy(blocks, block) {
  */
 export function readBlocks(source, context) {
   const reader = new Reader(source, context);
-  const tree = (context.isStart ? firstBlockParser : blockParser).parse(withPlainHeaders(source));
+  const tree = (context.isStart && beginsWithProperties(source) ? firstBlockParser : blockParser).parse(withPlainHeaders(source));
   for (const node of childrenOf(tree.topNode)) reader.node(node, null);
   reader.addEmpty(context.isEnd || reader.blocks.length === 0 ? Infinity : source.length);
   return { blocks: reader.blocks, units: reader.units };

@@ -6,7 +6,8 @@ import { difference } from "./write.js";
 /** @typedef {Range & {words: string, write: (words: string) => string}} TitleProperty The range is that of its value. */
 
 // The first group of each pattern is all that stands before the value.
-const inYAML = /^(-[^]*?\n["']?title["']?[ \t]*:(?:[ \t]+|(?=\n)))(.*(?:\n[ \t]+\S.*)*)/i;
+/** @param {string} margin is the indentation of all properties. */
+const inYAML = (margin) => new RegExp(String.raw`^(-[^]*?\n${margin}["']?title["']?[ \t]*:(?:[ \t\xa0]+|(?=\n)|\b))(.*(?:\n${margin}[ \t]+\S.*)*)`, "i");
 const inTOML = /^(\+(?:.*\n(?![ \t]*\[))+?[ \t]*["']?title["']?[ \t]*=[ \t]*)("""[^]*?"""|'''[^]*?'''|.*)/i;
 const inLogseq = /^((?:- )?(?:\p{L}[\p{L}\d_.-]*::.*\n[ \t]*)*?title::[ \t]+)(.*)/iu;
 
@@ -38,7 +39,8 @@ function unquote(value) {
  */
 export function titleProperty(text, end) {
   const isYAML = text[0] === "-";
-  const found = end > 0 ? (isYAML ? inYAML : inTOML).exec(text.slice(0, end)) : inLogseq.exec(text);
+  const [, margin = ""] = /\n([ \t]*)[^\s#]/.exec(text.slice(0, end)) ?? [];
+  const found = end > 0 ? (isYAML ? inYAML(margin) : inTOML).exec(text.slice(0, end)) : inLogseq.exec(text);
   if (!found) return null;
   const [, before, rest] = found;
   const from = before.length;

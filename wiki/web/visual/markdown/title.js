@@ -1,6 +1,7 @@
 // The title of a page is the heading that begins it, if that is its only one of level 1. The editor keeps that heading
 // apart from the body, and the two join to the very bytes that they were cut from.
 import { readBlocks } from "./blocks.js";
+import { beginsWithProperties, titlePlace } from "./front-matter.js";
 import { inlineParser } from "./inline-syntax.js";
 import { settle } from "./settle.js";
 import { splice, tokensOf, typed } from "./tokens.js";
@@ -12,12 +13,6 @@ const parser = inlineParser(new Set());
 
 /** @param {string} text */
 const read = (text) => readBlocks(text, { parser, isStart: false, isEnd: true, number: 0 }).blocks;
-
-/**
- * Returns where the title belongs: behind the properties.
- * @param {string} text
- */
-export const titlePlace = (text) => /^(?:---\n\S[^]*?\n(?:---|\.\.\.)|\+\+\+\n\S[^]*?\n\+\+\+)[ \t]*(?:\n|$)/.exec(text)?.[0].length ?? 0;
 
 /**
  * Returns the title's heading with its blank lines, and the text without it. The heading is "" if the page has no
@@ -33,7 +28,7 @@ export function cutTitle(text) {
   const { origin } = headings[0];
   const end = origin.to + ((at > 0 ? /^\n/ : /^\n(?:[ \t]*\n)*/).exec(rest.slice(origin.to))?.[0].length ?? 0);
   const body = text.slice(0, at) + rest.slice(end);
-  const looksLikeProperties = at === 0 && /^(---|\+\+\+)[ \t]*\n[ \t]*\S/.test(body);
+  const looksLikeProperties = at === 0 && beginsWithProperties(body);
   const isTitle = headings.length === 1 && rest.slice(0, origin.start).trim() === "" && !looksLikeProperties;
   return isTitle ? { heading: rest.slice(0, end), body } : { heading: null, body: text };
 }

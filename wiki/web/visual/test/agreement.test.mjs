@@ -8,7 +8,7 @@ import { readBlocks } from "../markdown/blocks.js";
 import { inlineParser } from "../markdown/inline-syntax.js";
 import { readTable } from "../markdown/table.js";
 import { changesOfTitle, titleProperty } from "../markdown/title-property.js";
-import { titlePlace } from "../markdown/title.js";
+import { titlePlace } from "../markdown/front-matter.js";
 
 const examples = (name) => JSON.parse(readFileSync(new URL("../../../markdown/testdata/" + name, import.meta.url)));
 

@@ -1,6 +1,7 @@
 // The title field above the text. The view has only the body, so this also translates between its places and the page's.
+import { titlePlace } from "../markdown/front-matter.js";
 import { changesOfTitle, titleProperty } from "../markdown/title-property.js";
-import { cutTitle, retitle, titleOf, titlePlace } from "../markdown/title.js";
+import { cutTitle, retitle, titleOf } from "../markdown/title.js";
 import { difference } from "../markdown/write.js";
 import { element } from "./dom.js";
 
