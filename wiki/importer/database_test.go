@@ -70,6 +70,29 @@ func TestNotionRowsThatGetNoProperties(t *testing.T) {
 	})
 }
 
+func TestNotionTemplatesAreNoRows(t *testing.T) {
+	for _, c := range []struct{ csv, rows, pages, want string }{
+		{"_all.csv", "Dredge", "Dredge,New", "Tasks Tasks/Dredge Tasks/_Template"},
+		{"_all.csv", "Dredge", "Dredge,Bug,New", "Tasks Tasks/Dredge Tasks/Templates/Bug Tasks/Templates/New"},
+		{"_all.csv", "Dredge\nTile", "Dredge,Tiles", "Tasks Tasks/Dredge Tasks/Tiles"}, // it may be the row
+		{".csv", "Dredge", "Dredge,Tile", "Tasks Tasks/Dredge Tasks/Tile"},             // a view may hide it
+	} {
+		files := map[string]string{"Tasks " + notionID(1) + c.csv: "Name\n" + c.rows + "\n"}
+		for i, title := range strings.Split(c.pages, ",") {
+			files["Tasks/"+title+" "+notionID(2+i)+".md"] = "# " + title + "\n"
+		}
+		_, inv := read(t, files)
+		var names []string
+		for _, p := range inv.Pages {
+			names = append(names, p.Name)
+		}
+		slices.Sort(names)
+		if got := strings.Join(names, " "); got != c.want {
+			t.Errorf("%s with the rows %q: got %s, want %s", c.pages, c.rows, got, c.want)
+		}
+	}
+}
+
 func TestNotionRowsWithEqualTitles(t *testing.T) {
 	tree, inv := read(t, map[string]string{
 		"Calls " + notionID(1) + ".csv":    "Name,Result\nKim,yes\nKim,no\n",

@@ -107,6 +107,7 @@ func (n *Export) findRows() error {
 			return err
 		}
 		p.rows, p.rest = n.matchRows(n.byID[p.id], rows[1:])
+		n.setTemplatesAside(p)
 	}
 	return nil
 }
