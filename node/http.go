@@ -90,7 +90,7 @@ func (n *Node) openWiki() (err error) {
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Federates: s.Federates,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access, Locate: n.services.Locate,
-		Services: wikiServices{n.services, n}, SaveRemote: remotepage.Sender{Mesh: n.member}.Save,
+		Services: wikiServices{n.services, n}, SaveRemote: remotepage.Sender{Mesh: n.member}.Save, Owner: n.ownerNamed,
 		BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
 		NodeInfo: nodeinfo.Source{
 			Ready:       n.Ready,

@@ -2,6 +2,8 @@ package node
 
 import (
 	"encoding/json"
+	"net/url"
+	"path"
 	"strings"
 	"testing"
 
@@ -79,4 +81,51 @@ func TestGuestGetsNoPropertiesAndNoTables(t *testing.T) {
 			t.Errorf("a guest gets %q: %s", word, body)
 		}
 	}
+}
+
+// wantListed compares the pages in the folder Notes that meet a condition.
+func (c caller) wantListed(condition, want string) {
+	c.t.Helper()
+	list := decoded[api.List[api.PageItem]](c.t, c.want(200, "GET", "pages?in=Notes&where="+url.QueryEscape(condition), ""))
+	got := strings.Join(api.Map(list.Items, func(p api.PageItem) string { return path.Base(p.Path) }), " ")
+	if got != want {
+		c.t.Errorf("%s: got %q, want %q", condition, got, want)
+	}
+}
+
+func TestTableFollowsARenamedPageForThoseWhoMayReadIt(t *testing.T) {
+	t.Parallel()
+	operator, ann, bob := annAndBob(t)
+	operator.restrict("Deals", "ann", "ann")
+	ann.create("Deals/Harbour", "a project")
+	ann.create("Notes/Monday", "---\nproject: \"[[Harbour]]\"\n---\n")
+	ann.create("Overview", "```pages\nin: notes\nwhere: project = [[Harbour]]\n```\n")
+	ann.wantListed("project = [[Deals/Harbour]]", "Monday")
+	bob.wantListed("project = [[Deals/Harbour]]", "")
+	ann.rename("Deals/Harbour", "Deals/Marina")
+	ann.overwrite("Notes/Monday", "---\nproject: \"[[Marina]]\"\n---\n")
+	for _, old := range []string{"[[Deals/Harbour]]", "[[Harbour]]", "Harbour"} {
+		ann.wantListed("project = "+old, "Monday")
+		bob.wantListed("project = "+old, "")
+	}
+	bob.wantListed("project = Marina", "Monday")
+	ann.want(200, "GET", "/Overview", "", `href="/Notes/Monday"`)
+	bob.want(200, "GET", "/Overview", "", "No page here meets the condition: project = [[Harbour]]")
+}
+
+func TestTableHasTheOwnersOfMyWork(t *testing.T) {
+	t.Parallel()
+	operator, ann, _ := annAndBob(t)
+	eve := operator.addExternal("eve", api.RoleEditor)
+	operator.want(200, "PATCH", "users/bob", `{"display_name": "Bob Stone"}`)
+	operator.want(204, "PATCH", "groups/crew", `{"add": ["bob"]}`)
+	for name, owner := range map[string]string{"Both": "bob, cara", "Full": "Bob Stone", "Group": "crew", "Other": "ann"} {
+		ann.create("Notes/"+name, "---\nowner: "+owner+"\n---\n")
+	}
+	operator.shareWith("Notes", "users", "eve")
+	ann.wantListed("owner = bob", "Both Full Group")
+	ann.wantListed("owner = Bob Stone", "Both Full Group")
+	ann.wantListed("owner != bob", "Other")
+	ann.wantListed("owner = crew", "Group")
+	eve.wantListed("owner = bob", "Both")
 }

@@ -4,9 +4,11 @@ package browser
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"image"
 	"image/png"
+	"os"
 	"strings"
 
 	"github.com/chromedp/chromedp"
@@ -86,19 +88,23 @@ func (b *browser) sortByPrice(state, parts string) {
 		[...document.querySelector(".text tbody").rows].map((row) => row.cells[0].textContent).join() === %q`, state, parts))
 }
 
-// checkOrders sorts columns that are given in ascending order, behind their language.
+// checkOrders sorts the columns that the tests of tables of pages sort, too. Each is given in ascending order.
 func (b *browser) checkOrders() {
 	b.script(`import(document.querySelector("[data-sort-script]").dataset.sortScript).then((module) => { window.orderOf = module.orderOf })`)
 	b.await(`window.orderOf`)
-	for _, column := range []string{
-		"en|(20)|−7|-$3|.5|0.75|9 %|1,200|12 000|1e6|n/a|", "en|9,5 €|80 €|1.200 €|1.200,50 €", "de|900|1.200", "en|1.200|900",
-		"en|CHF 950|CHF 1’200|₹1,20,000", "en|900 B|20 kB|3 MiB|1 GB", "en|800 ms|2 s|5 m|1 h", "en|900|12k|1.5M", "zh|9000|3万|1亿",
-		"en|1.2|1.9.1|1.10|2.0", "en|1.12.10|2.1.10", "en|10.0.0.9|10.0.0.10|192.168.100.200", "en|9:30|10:15", "de|apfel|Äpfel 2|Äpfel 10|Birne",
-		"en|2025-12-31|2026-01-02 9:00|2026-01-02T10:00:00Z|soon", "en|31.12.2025|2.1.2026|01.02.26", "en|12/31/2025|1/2/2026|2/1/2026",
-		"en|31/12/2025|2/1/2026|1/2/2026", "en|Dec 5, 2025|3rd April 2026, 11:00 am|3 Apr 2026 1:00 pm|May 2026",
-		"de|9. Dezember 2025|1. März 2026", "zh|2025年12月1日|2026年2月3日|2026年10月1日", "en|April|Bob|May|Tom|Zoe",
-	} {
-		lang, want, _ := strings.Cut(column, "|")
+	data, err := os.ReadFile("../../wiki/pagequery/testdata/orders.json")
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	var columns []string
+	if err := json.Unmarshal(data, &columns); err != nil {
+		b.t.Fatal(err)
+	}
+	languages := map[string]string{"900|1.200": "de"} // of the columns that only a browser can tell
+	for _, column := range columns {
+		languages[column] = "en"
+	}
+	for want, lang := range languages {
 		got := evaluate[string](b, fmt.Sprintf(`((cells) => orderOf(cells, %q, 1).map((i) => cells[i]).join("|"))(%q.split("|").reverse())`, lang, want))
 		if got != want {
 			b.t.Errorf("sorted as %s, want %s", got, want)

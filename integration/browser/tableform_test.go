@@ -79,6 +79,43 @@ func TestBrowserTableForm(t *testing.T) {
 	})
 }
 
+// TestBrowserTableFormChecks: the form says why nothing is listed, inserts no mistake, and offers the overdue pages.
+func TestBrowserTableFormChecks(t *testing.T) {
+	t.Parallel()
+	n, b := nodeWithPolicies(t), newDefaultBrowser(t)
+	n.MustPut("Policies/Old", "---\nreview: 2020-03-01\narchived: yes\n---\nWords\n")
+	n.MustPut("Policies", "Words\n\n```pages\nwhere: review = overdue\n```\n")
+	b.editor(n, "Policies")
+	b.click(".v-drawn table")
+	b.await(`document.querySelector("dialog [role=status]").textContent.includes("meets the condition: review = overdue")`)
+	b.fillIn(".condition select", "<")
+	b.click(dialogButton)
+	b.await(`document.querySelector("dialog [role=alert]").textContent.includes("neither a number nor a date")`)
+	b.pressInDialog("Remove the condition")
+	b.click("dialog [name=overdue]")
+	b.await(`document.querySelector("dialog [role=status]").textContent === "2 pages"`)
+	b.click(dialogButton)
+	b.awaitWrittenPart("where: [review < today, archived != true]\n")
+	b.awaitListed("Leave,Travel")
+	b.click(".v-drawn table")
+	b.await(`document.querySelector("dialog [name=overdue]").checked && !document.querySelector("dialog .condition")`)
+}
+
+// TestBrowserSortsTableOfPagesByItsType: only a page that the table leaves out shows that these numbers are versions.
+func TestBrowserSortsTableOfPagesByItsType(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newDefaultBrowser(t)
+	for name, version := range map[string]string{"A": "1.10", "B": "1.2", "C": "1.9", "D": "2.0.1"} {
+		n.MustPut("Apps/"+name, "---\nversion: "+version+"\n---\nWords\n")
+	}
+	n.MustPut("Apps", "```pages\nwhere: version < 2\n```\n")
+	b.visit(n, "/Apps", "3 pages")
+	for _, want := range []string{"B,C,A", "A,C,B", "A,B,C"} {
+		b.click(`[title="Sort by version"]`)
+		b.awaitListed(want)
+	}
+}
+
 // TestBrowserTableFormKeepsSource: a block in a list keeps its margin, an untouched one its bytes, and a wrong one shows its source.
 func TestBrowserTableFormKeepsSource(t *testing.T) {
 	t.Parallel()

@@ -51,8 +51,8 @@ func (l *links) leadsOn(folder page.Name) bool {
 
 // TableFolder returns the folder that the value of "in:" means. holder is the page that has the block, or "".
 //
-// A name that no page or folder has is looked for where a rename has taken it, below and beside the holder, and as the
-// target of a link. If all that fails, it is a folder without pages yet.
+// A name that no page or folder has is looked for where a rename has taken it, below and beside the holder, as the
+// target of a link, and in other capitals. If all that fails, it is a folder without pages yet.
 func (c *Catalog) TableFolder(in string, holder page.Name) (t rename.TableFolder, err error) {
 	in = norm.NFC.String(strings.TrimSpace(in))
 	if strings.HasPrefix(in, "[[") {
@@ -85,10 +85,23 @@ func (c *Catalog) TableFolder(in string, holder page.Name) (t rename.TableFolder
 	for _, candidate := range candidates {
 		if candidate != "" && c.Count(candidate) > 0 {
 			t.Name = candidate
-			break
+			return t, nil
 		}
 	}
+	t.Name = cmp.Or(c.folderInOtherCapitals(t.Name), t.Name)
 	return t, nil
+}
+
+// folderInOtherCapitals returns the first folder with visible pages whose name differs from one only in capitals, or "".
+func (c *Catalog) folderInOtherCapitals(name string) (found string) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for folder := range c.folders {
+		if strings.EqualFold(folder, name) && (found == "" || folder < found) && c.pagesBelow(folder) > 0 {
+			found = folder
+		}
+	}
+	return found
 }
 
 func (p preview) TableFolder(in string, holder page.Name) (rename.TableFolder, error) {

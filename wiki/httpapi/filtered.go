@@ -57,7 +57,8 @@ func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request, limit int
 	if err != nil {
 		return err
 	}
-	result, err := pagequery.Select(h.narrowed(folder.Pages, query), filter, route.Today(r))
+	reader := pagequery.Reader{Today: route.Today(r), Names: pagequery.NamesIn(h.View)}
+	result, err := pagequery.Select(h.narrowed(folder.Pages, query), filter, reader)
 	if err != nil {
 		return err
 	}
@@ -114,6 +115,9 @@ func warnAbout(header http.Header, folder pagequery.Folder, result pagequery.Res
 	}
 	if n := len(result.Unclear); n > 0 {
 		api.AddWarning(header, fmt.Sprintf("pages that are left out because a value cannot be compared: %d, such as %q", n, result.Unclear[0].Name))
+	}
+	if n := len(result.Unsorted); n > 0 {
+		api.AddWarning(header, fmt.Sprintf("pages that stand behind the others because their date is unclear: %d, such as %q", n, result.Unsorted[0].Name))
 	}
 	if n := len(result.Cut); n > 0 {
 		api.AddWarning(header, fmt.Sprintf("pages with more properties than lists can use: %d, such as %q", n, result.Cut[0].Name))

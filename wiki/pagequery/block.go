@@ -149,7 +149,7 @@ func isWithinValue(before, after string) bool {
 	}
 	next, _, _ := strings.Cut(after, ",")
 	value := found[3] + "," + next
-	if _, isNumber := parseNumber(value, 0); isNumber {
+	if _, isNumber := parseNumber(value, notation{}); isNumber {
 		return true
 	}
 	_, err := calendar.Parse(value)

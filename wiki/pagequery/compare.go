@@ -1,7 +1,6 @@
 package pagequery
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -10,48 +9,60 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/internal/lib/collate"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/property"
-)
-
-// kind is what a value is compared as. Values of different kinds are sorted in this order.
-type kind int
-
-const (
-	aDate kind = iota
-	aNumber
-	aText
-	nothing
 )
 
 // test is a condition whose value has been read.
 type test struct {
 	api.Condition
-	kind        kind
-	first, last calendar.Date // of aDate; they differ for a month
-	number      number
-	decimalMark byte // that the pages use in this property, or 0
-	text        string
+	column *column
+	kind   kind
+	plain  string // the value without marks
+	text   string // the same, folded
+	isLink bool
+
+	moment  moment
+	number  number
+	version string // see [versionKey]
+
+	links   *links
+	holder  page.Name
+	isOwner func(owners []string) bool // is nil unless it asks for an owner
 }
 
-// newTest reads the value of a condition. The error is a refusal for the user.
-func newTest(c api.Condition, today calendar.Date) (t test, err error) {
-	t = test{Condition: c, kind: aDate, text: foldValue(c.Value)}
-	t.first, t.last, err = daysOf(c.Value, today)
-	if !errors.Is(err, calendar.ErrNoDate) {
+// newTest reads the value of a condition as the type of its column demands. The error is a refusal for the user.
+func newTest(c api.Condition, of *column, today calendar.Date) (t test, err error) {
+	t = test{Condition: c, column: of, plain: property.Plain(c.Value)}
+	t.text, t.version = fold(t.plain), versionKey(t.plain)
+	_, _, t.isLink = property.Link(c.Value)
+	asksForOrder := isOrder(c.Operator)
+	if t.version != "" && of.kind == aVersion {
+		t.kind = aVersion
+		return t, nil
+	}
+	t.moment, err = momentOf(c.Value, today)
+	isDay := err == nil && of.kind == aMoment
+	isName := !asksForOrder && (isTags(c.Name) || t.isLink && !isDay) // even if it looks like a date or a number
+	switch {
+	case isName:
+	case err == nil:
+		t.kind = aMoment
+		return t, nil
+	case !errors.Is(err, calendar.ErrNoDate):
 		return t, err
 	}
 	var isNumber bool
-	t.number, isNumber = parseNumber(c.Value, 0)
+	t.number, isNumber = parseNumber(c.Value, of.notation)
 	switch {
-	case isNumber:
+	case isNumber && !isName && (asksForOrder || of.kind == aNumber):
 		t.kind = aNumber
-	case isOrder(c.Operator):
+	case asksForOrder && t.version != "":
+		t.kind = aVersion
+	case asksForOrder:
 		return t, api.Refuse(badRequest, code, "compare words with = or !=", "%.100q is neither a number nor a date", c.Value)
 	case c.Value == "":
 		t.kind = nothing
-	default:
-		t.kind = aText
 	}
 	return t, nil
 }
@@ -59,8 +70,10 @@ func newTest(c api.Condition, today calendar.Date) (t test, err error) {
 // isOrder reports whether an operator asks for less or greater.
 func isOrder(operator string) bool { return operator != "=" && operator != "!=" }
 
-// foldValue returns the same text for values that differ in capitals, or in the marks of a mention or link.
-func foldValue(value string) string { return strings.ToLower(norm.NFKC.String(property.Plain(value))) }
+func isTags(name string) bool { return property.SameName(name, property.TagsName) }
+
+// fold returns the same text for those that differ in capitals or in the form of their letters.
+func fold(text string) string { return strings.ToLower(norm.NFKC.String(strings.TrimSpace(text))) }
 
 // verdict says whether a page meets a condition.
 type verdict int
@@ -72,17 +85,29 @@ const (
 	holds
 )
 
-// of judges the values of a property. One of them must meet the condition, except that none may be equal for !=.
-func (t *test) of(values []string) verdict {
+func verdictOf(isTrue bool) verdict {
+	if isTrue {
+		return holds
+	}
+	return fails
+}
+
+// of judges a page. One of its values must meet the condition, except that none may be equal for !=.
+func (t *test) of(p *property.Page) verdict {
+	if isEqual, isDecided := t.byMeaning(p); isDecided {
+		return verdictOf(isEqual == (t.Operator == "="))
+	}
+	values := p.Values(t.Name)
 	if t.kind == nothing {
 		return verdictOf((len(values) == 0) == (t.Operator == "="))
 	}
 	result := verdictOf(t.Operator == "!=")
 	for _, value := range values {
-		order, isKnown := t.compare(value)
+		order, compared := t.compare(value, page.Name(p.Name))
 		switch {
-		case !isKnown:
+		case compared == unknown, compared == fails && isOrder(t.Operator):
 			result = unknown
+		case compared == fails:
 		case t.Operator == "!=" && order == 0:
 			return fails
 		case t.Operator != "!=" && meets(order, t.Operator):
@@ -92,90 +117,57 @@ func (t *test) of(values []string) verdict {
 	return result
 }
 
-func verdictOf(isTrue bool) verdict {
-	if isTrue {
-		return holds
+// byMeaning answers = for the names that mean something elsewhere: as the banner, the search and My work do.
+func (t *test) byMeaning(p *property.Page) (isEqual, isDecided bool) {
+	switch {
+	case isOrder(t.Operator) || t.kind == nothing:
+		return false, false
+	case property.SameName(t.Name, property.ArchivedName) && property.IsTruthValue(t.plain):
+		return p.Archived == property.IsTrue(t.plain), true
+	case isTags(t.Name):
+		isEqual = slices.ContainsFunc(p.Tags, func(tag string) bool { return strings.HasPrefix(fold(tag), t.text+"/") })
+	case t.isOwner != nil:
+		owners := p.Owners()
+		isEqual = slices.ContainsFunc(owners, func(owner string) bool { return fold(owner) == t.text }) || t.isOwner(owners)
 	}
-	return fails
+	return isEqual, isEqual
 }
 
 func meets(order int, operator string) bool {
 	return order == 0 && strings.Contains(operator, "=") || order < 0 && operator[0] == '<' || order > 0 && operator[0] == '>'
 }
 
-// compare orders the value of a page before, at or behind that of the condition. Words are not equal to a date or a
-// number, but neither less nor greater.
-func (t *test) compare(value string) (order int, isKnown bool) {
-	asksForOrder := isOrder(t.Operator)
+// compare orders a value of a page before, at or behind that of the condition. With [fails], they differ but have no
+// order, as a word and a date do. With [unknown], not even that is known.
+func (t *test) compare(value string, in page.Name) (order int, compared verdict) {
 	switch t.kind {
-	case aDate:
-		day, err := calendar.Parse(property.Plain(value))
-		if err != nil {
-			return 1, !asksForOrder && errors.Is(err, calendar.ErrNoDate)
-		}
-		return cmp.Compare(day, min(max(day, t.first), t.last)), true
+	case aMoment:
+		return t.compareMoment(wordsOf(value))
 	case aNumber:
-		n, isNumber := parseNumber(value, t.decimalMark)
-		if !isNumber || n.unit != t.number.unit && (!asksForOrder || n.unit != "") && t.number.unit != "" {
-			return 1, !asksForOrder
+		n, isNumber := parseNumber(wordsOf(value), t.column.notation)
+		if !isNumber {
+			return 0, fails
 		}
-		return cmp.Compare(n.amount, t.number.amount), true
+		return t.column.units.compare(n, t.number)
+	case aVersion:
+		key := versionKey(wordsOf(value))
+		return strings.Compare(key, t.version), verdictOf(key != "")
+	case aText, nothing:
 	}
-	return strings.Compare(foldValue(value), t.text), true
+	if target, label, isLink := property.Link(value); isLink {
+		return 0, verdictOf(t.isLinkTo(target, label, in))
+	}
+	return 0, verdictOf(fold(property.Plain(value)) == t.text)
 }
 
-// usualMark returns the decimal mark of the first value of a property that shows one, or 0.
-func usualMark(pages []property.Page, name string) byte {
-	for i := range pages {
-		for _, value := range pages[i].Values(name) {
-			if mark := decimalMarkOf(value); mark != 0 {
-				return mark
-			}
-		}
+func (t *test) compareMoment(value string) (order int, compared verdict) {
+	m, err := parseMoment(value, t.column.dayOrder)
+	if errors.Is(err, calendar.ErrNoDate) {
+		return 0, fails
 	}
-	return 0
-}
-
-// sortKey places a page by the first value of a property.
-type sortKey struct {
-	page   *property.Page
-	kind   kind
-	amount float64
-	text   string
-}
-
-func sortKeyOf(p *property.Page, name string, decimalMark byte) sortKey {
-	values := p.Values(name)
-	if len(values) == 0 {
-		return sortKey{page: p, kind: nothing}
+	order, isKnown := m.compareTo(t.moment)
+	if err != nil || !isKnown {
+		return 0, unknown
 	}
-	value := property.Plain(values[0])
-	if !property.SameName(name, property.TitleName) { // titles that begin with a number stay among the others
-		day, err := calendar.Parse(value)
-		if err == nil {
-			return sortKey{page: p, kind: aDate, amount: float64(day), text: value} // the text orders the times of one day
-		}
-		if n, isNumber := parseNumber(value, decimalMark); isNumber && errors.Is(err, calendar.ErrNoDate) {
-			return sortKey{page: p, kind: aNumber, amount: n.amount}
-		}
-	}
-	return sortKey{page: p, kind: aText, text: collate.Key(value)}
-}
-
-// sorted returns pages in the order of a property. Words among dates or numbers, and then pages without a value, come
-// last in both directions. Equal pages keep their order.
-func sorted(pages []property.Page, name string, descending bool) []property.Page {
-	mark := usualMark(pages, name)
-	keys := make([]sortKey, len(pages))
-	for i := range pages {
-		keys[i] = sortKeyOf(&pages[i], name, mark)
-	}
-	slices.SortStableFunc(keys, func(a, b sortKey) int {
-		order := cmp.Or(cmp.Compare(a.amount, b.amount), strings.Compare(a.text, b.text))
-		if descending {
-			order = -order
-		}
-		return cmp.Or(cmp.Compare(a.kind, b.kind), order)
-	})
-	return api.Map(keys, func(key sortKey) property.Page { return *key.page })
+	return order, holds
 }

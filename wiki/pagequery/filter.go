@@ -50,7 +50,7 @@ func (f *Filter) AddCondition(text string) error {
 		return api.Refuse(badRequest, code, "remove some first", "there are more than %d conditions", maxConditions)
 	}
 	c := api.Condition{Name: markdown.Unquote(found[1]), Operator: operatorOf(found[2]), Value: markdown.Unquote(found[3])}
-	if _, err := newTest(c, anyDay); err != nil {
+	if _, err := newTest(c, &column{kind: aVersion}, anyDay); err != nil { // no other type takes more
 		return err
 	}
 	f.Where = append(f.Where, c)
@@ -103,9 +103,9 @@ func (f *Filter) SetSort(text string) {
 // fromToday captures the sign and the period in "today + 30 days".
 var fromToday = regexp.MustCompile(`(?i)^today(?:\s*([-+−])\s*(.*))?$`)
 
-// daysOf returns the first and the last day that the value of a condition means. The error is [calendar.ErrNoDate], or a
+// momentOf returns the days and the time that the value of a condition means. The error is [calendar.ErrNoDate], or a
 // refusal for the user.
-func daysOf(value string, today calendar.Date) (first, last calendar.Date, err error) {
+func momentOf(value string, today calendar.Date) (m moment, err error) {
 	switch strings.ToLower(value) {
 	case "tomorrow":
 		value = "today + 1 day"
@@ -114,21 +114,21 @@ func daysOf(value string, today calendar.Date) (first, last calendar.Date, err e
 	}
 	found := fromToday.FindStringSubmatch(value)
 	if found == nil {
-		first, last, err = calendar.ParseSpan(property.Plain(value))
+		m, err = parseMoment(property.Plain(value), 0)
 		if errors.Is(err, calendar.ErrUnclear) {
 			err = api.Refuse(badRequest, code, "write it as 2027-01-15", "%.100q is no clear date", value)
 		}
-		return first, last, err
+		return m, err
 	}
 	if found[1] == "" {
-		return today, today, nil
+		return moment{first: today, last: today}, nil
 	}
 	period, ok := calendar.ParsePeriod(found[2])
 	if found[1] != "+" {
 		period = period.Negated()
 	}
 	if day := today.Add(period); ok && day != 0 {
-		return day, day, nil
+		return moment{first: day, last: day}, nil
 	}
-	return 0, 0, api.Refuse(badRequest, code, "write it as today + 30 days, or today - 1 year", "%.100q is no clear date", value)
+	return m, api.Refuse(badRequest, code, "write it as today + 30 days, or today - 1 year", "%.100q is no clear date", value)
 }

@@ -1,6 +1,9 @@
 package pagequery
 
 import (
+	"cmp"
+	"math"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
@@ -10,17 +13,65 @@ import (
 
 // number is an amount with the currency or unit that stood beside it, or none.
 type number struct {
-	amount float64
-	unit   string
+	amount  float64
+	literal string // the amount with all its digits, as in -1.5e3
+	unit    string
+}
+
+// compareTo orders two numbers, each times its scale. It is exact, so long serial numbers differ, and 1.1 km is 1100 m.
+func (n number) compareTo(other number, scale, otherScale int64) int {
+	a, b := n.amount*float64(scale), other.amount*float64(otherScale)
+	const roundingError = 1e-12
+	if math.Abs(a-b) > roundingError*math.Abs(a) {
+		return cmp.Compare(a, b)
+	}
+	if n.literal == other.literal && scale == otherScale {
+		return 0
+	}
+	return n.times(scale).Cmp(other.times(otherScale))
+}
+
+func (n number) times(scale int64) *big.Rat {
+	exact, _ := new(big.Rat).SetString(n.literal) // ParseFloat has accepted it
+	return exact.Mul(exact, big.NewRat(scale, 1))
+}
+
+// notation is what the values of a column show about the way in which its numbers are written.
+type notation struct {
+	mark       byte // the decimal one, or 0
+	hasFactors bool // such as 3k, so that 2m is two million
+	hasLabels  bool // such as 12a, so that 12k is one, too
+}
+
+// learn takes in what one value shows.
+func (w *notation) learn(text string) {
+	if _, err := strconv.Atoi(text); err == nil {
+		return
+	}
+	parts := partsOf(text)
+	if parts == nil {
+		return
+	}
+	if w.mark == 0 {
+		w.mark = decimalMarkOf(parts[4])
+	}
+	suffix := parts[6]
+	power, _ := powerOf(suffix, false)
+	w.hasFactors = w.hasFactors || power != 0
+	unit := unitOf(suffix)
+	isLetter := parts[2] == "" && len(unit) == 1 && !isSign(unit) && strings.HasSuffix(text, parts[4]+suffix)
+	w.hasLabels = w.hasLabels || isLetter && power == 0 && (familyWith(unit, unit) == nil || suffix == "b")
 }
 
 // maxNumberText is the length of the longest text that is read as a number, in bytes.
 const maxNumberText = 60
 
+const currencies = "EUR|USD|GBP|CHF|CNY|JPY|CAD|AUD|INR|BRL|CZK|DKK|HKD|HUF|KRW|MXN|NOK|NZD|PLN|SEK|SGD|TRY|ZAR"
+
 var (
-	// amount captures a sign, a currency, another sign, the digits with their marks, and a unit.
-	amount = regexp.MustCompile(`^([-+−–]?) ?([A-Z]{0,2}\p{Sc}|(?:EUR|USD|GBP|CHF|CNY|JPY|CAD|AUD|INR) ?)? ?([-−–]?)` +
-		`([.,]?\d(?:[.,'’]?\d| \d{3})*) ?([\pL%°\p{Sc}][\pL%°\p{Sc}/. ]{0,15})?$`)
+	// amount captures a sign, a currency, another sign, the digits with their marks, a power of ten, and a unit.
+	amount = regexp.MustCompile(`^[~≈]? ?([-+−–]?) ?([A-Z]{0,2}\p{Sc}|(?:` + currencies + `) ?)? ?([-−–]?)` +
+		`([.,]?\d(?:[.,'’]?\d| \d{3})*)(?:[eE]([-+]?\d\d?))? ?([\pL%°\p{Sc}][\pL%°\p{Sc}/. ]{0,15})?$`)
 	// grouped matches the whole part of a number: digits alone, or in groups as in 1,200,000 and 12,00,000.
 	grouped = regexp.MustCompile(`^\d*$|^\d{1,3}(\D\d{2,3})*\D\d{3}$`)
 	// fraction and smallWhole capture a mark that cannot separate thousands.
@@ -37,19 +88,14 @@ func partsOf(text string) []string {
 	if !strings.ContainsAny(text, "0123456789") {
 		return nil
 	}
+	if strings.HasPrefix(text, "(") && strings.HasSuffix(text, ")") { // a loss, as accountants write it
+		text = "-" + text[1:len(text)-1]
+	}
 	return amount.FindStringSubmatch(text)
 }
 
-// decimalMarkOf returns the decimal mark that a text shows its writer to use, or 0. 1,200 shows none.
-func decimalMarkOf(text string) byte {
-	if !strings.ContainsAny(text, ".,") {
-		return 0
-	}
-	parts := partsOf(text)
-	if parts == nil {
-		return 0
-	}
-	digits := parts[4]
+// decimalMarkOf returns the decimal mark that digits show their writer to use, or 0. 1,200 shows none.
+func decimalMarkOf(digits string) byte {
 	for _, pattern := range []*regexp.Regexp{fraction, smallWhole} {
 		if found := pattern.FindStringSubmatch(digits); found != nil {
 			return found[1][0]
@@ -66,26 +112,26 @@ func decimalMarkOf(text string) byte {
 	return 0
 }
 
-// parseNumber reads a number as people type it: 12, -0.5, 1,200.50, 1.200,50 €, 15 % or 3k. usualMark is the decimal mark
-// of the other values of its property, or 0. It decides what 1,200 and 1.200 mean. Without it, the first is 1200, and so
-// is the second in an amount of money.
-func parseNumber(text string, usualMark byte) (n number, ok bool) {
+// parseNumber reads a number as people type it: 12, -0.5, 1,200.50, 1.200,50 €, 15 % or 3k. The notation of its column
+// decides what 1,200 and 1.200 mean. Without a hint, the first is 1200, and so is the second in an amount of money.
+func parseNumber(text string, w notation) (n number, ok bool) {
 	if whole, err := strconv.Atoi(text); err == nil {
-		return number{amount: float64(whole)}, true
+		return number{amount: float64(whole), literal: strconv.Itoa(whole)}, true
 	}
 	parts := partsOf(text)
 	if parts == nil {
 		return n, false
 	}
-	factor, unit := factorOf(strings.TrimSpace(parts[5]))
-	n.unit = unitOf(strings.TrimSpace(parts[2]) + unit)
-	mark := decimalMarkOf(text)
-	if mark == 0 {
-		mark = usualMark
+	currency, suffix := strings.TrimSpace(parts[2]), strings.TrimSpace(parts[6])
+	power := 0
+	if !w.hasLabels || len(suffix) > 1 || currency != "" {
+		power, suffix = powerOf(suffix, w.hasFactors || currency != "")
 	}
+	n.unit = unitOf(currency + suffix)
+	mark := cmp.Or(decimalMarkOf(parts[4]), w.mark)
 	if mark == 0 {
 		mark = '.'
-		if isCurrency(n.unit) && factor == 1 && strings.Contains(parts[4], ".") {
+		if isCurrency(n.unit) && power == 0 && strings.Contains(parts[4], ".") {
 			mark = ','
 		}
 	}
@@ -93,12 +139,12 @@ func parseNumber(text string, usualMark byte) (n number, ok bool) {
 	if !grouped.MatchString(whole) {
 		return n, false
 	}
-	digits := strings.Map(keepDigit, whole) + "." + decimals
-	value, err := strconv.ParseFloat(digits, 64)
+	n.literal = "0" + strings.Map(keepDigit, whole) + "." + decimals + "0e" + strconv.Itoa(power+digitsValue(parts[5]))
 	if sign := parts[1] + parts[3]; sign != "" && sign != "+" {
-		value = -value
+		n.literal = "-" + n.literal
 	}
-	n.amount = value * factor
+	var err error
+	n.amount, err = strconv.ParseFloat(n.literal, 64)
 	return n, err == nil
 }
 
@@ -109,39 +155,21 @@ func keepDigit(r rune) rune {
 	return r
 }
 
-// factorOf splits what follows the digits into a factor, as in "3k" and "2 Mio. €", and the rest.
-func factorOf(suffix string) (factor float64, unit string) {
+// powerOf splits what follows the digits into a power of ten, as in "3k" and "2 Mio. €", and the rest. Letters that are
+// also units count only if a factor is likely.
+func powerOf(suffix string, isLikely bool) (power int, unit string) {
 	word, rest, _ := strings.Cut(suffix, " ")
-	switch strings.TrimSuffix(word, ".") {
-	case "k", "K":
-		return 1e3, rest
-	case "万":
-		return 1e4, rest
-	case "M", "Mio", "million":
-		return 1e6, rest
-	case "亿":
-		return 1e8, rest
-	case "bn", "Mrd", "billion":
-		return 1e9, rest
+	switch word = strings.TrimSuffix(word, "."); {
+	case word == "k", word == "K":
+		return 3, rest
+	case word == "万":
+		return 4, rest
+	case word == "M", word == "Mio", word == "million", word == "m" && isLikely:
+		return 6, rest
+	case word == "亿":
+		return 8, rest
+	case word == "bn", word == "Mrd", word == "billion", (word == "B" || word == "b" || word == "G") && isLikely:
+		return 9, rest
 	}
-	return 1, suffix
+	return 0, suffix
 }
-
-// unitOf returns the same text for the usual spellings of a unit.
-func unitOf(typed string) string {
-	unit := strings.ToLower(typed)
-	switch unit {
-	case "eur", "euro", "euros":
-		return "€"
-	case "usd", "us$":
-		return "$"
-	case "gbp":
-		return "£"
-	}
-	if len(unit) > len("ms") {
-		return strings.TrimSuffix(unit, "s") // a day is one of several days
-	}
-	return unit
-}
-
-func isCurrency(unit string) bool { return strings.ContainsAny(unit, "€$£¥₹") || unit == "chf" }

@@ -3,7 +3,7 @@ package pagequery
 import (
 	"slices"
 
-	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -13,6 +13,8 @@ type Result struct {
 	Pages []property.Page
 	// Unclear are left out only because one of their values cannot be compared.
 	Unclear []property.Page
+	// Unsorted are those of Pages that stand behind the dates, because theirs is unclear.
+	Unsorted []property.Page
 	// Cut have more properties than the catalog keeps, so they may be listed or left out wrongly.
 	Cut []property.Page
 	// Unused are the names in the filter for which no page has a value. They may be misspelt.
@@ -20,6 +22,10 @@ type Result struct {
 	// Lacking counts, for each other name that is compared by < or >, the pages without a value. Of those, it is
 	// unknown whether they belong into the list.
 	Lacking []Lack
+	// Unmet are the conditions that no page meets, if that is why there is none. Those on unused names are left out.
+	Unmet []api.Condition
+
+	columns columns
 }
 
 // Lack is a name, and how many pages have no value for it.
@@ -29,24 +35,21 @@ type Lack struct {
 }
 
 // Select applies the conditions and the order of a filter to the pages of its folder. It leaves the limit to the caller.
-// The error is a refusal for the user.
-func Select(pages []property.Page, f Filter, today calendar.Date) (r Result, err error) {
+// A mistake in the filter is a refusal for the user.
+func Select(pages []property.Page, f Filter, by Reader) (r Result, err error) {
+	r.columns = columns{pages: pages, typed: map[string]*column{}}
+	links := newLinks(by.Names)
 	tests := make([]test, len(f.Where))
 	for i, c := range f.Where {
-		if tests[i], err = newTest(c, today); err != nil {
+		if tests[i], err = r.testOf(c, by); err != nil {
 			return r, err
 		}
-		if t := &tests[i]; t.kind == aNumber {
-			t.decimalMark = usualMark(pages, c.Name)
-			if n, ok := parseNumber(c.Value, t.decimalMark); ok {
-				t.number = n
-			}
-		}
+		tests[i].links, tests[i].holder = links, by.Holder
 	}
 	for i := range pages {
 		p, worst := &pages[i], holds
 		for j := 0; j < len(tests) && worst != fails; j++ {
-			worst = min(worst, tests[j].of(p.Values(tests[j].Name)))
+			worst = min(worst, tests[j].of(p))
 		}
 		switch worst {
 		case holds:
@@ -60,10 +63,43 @@ func Select(pages []property.Page, f Filter, today calendar.Date) (r Result, err
 		}
 	}
 	if f.Sort != "" {
-		r.Pages = sorted(r.Pages, f.Sort, f.Descending)
+		r.sort(f.Sort, f.Descending)
 	}
 	r.Unused, r.Lacking = unused(pages, f), lacking(pages, f)
-	return r, nil
+	if len(r.Pages) == 0 && len(pages) > 0 {
+		r.Unmet = unmet(pages, tests, r.Unused)
+	}
+	return r, links.err
+}
+
+// testOf prepares a condition for the pages of a result.
+func (r *Result) testOf(c api.Condition, by Reader) (t test, err error) {
+	of := &column{}
+	if hasDigit(c.Value) || isRelativeDay(c.Value, by) { // words are the same in every type
+		of = r.columns.named(c.Name)
+	}
+	t, err = newTest(c, of, by.Today)
+	if err == nil && t.kind == aText && !t.isLink && property.IsOwnerName(c.Name) {
+		t.isOwner, err = by.Names.Owner(t.plain)
+	}
+	return t, err
+}
+
+func isRelativeDay(value string, by Reader) bool {
+	_, err := momentOf(value, by.Today)
+	return err == nil
+}
+
+// unmet returns the conditions that none of the pages meets.
+func unmet(pages []property.Page, tests []test, unused []string) (all []api.Condition) {
+	for i := range tests {
+		t := &tests[i]
+		isMet := func(p property.Page) bool { return t.of(&p) == holds }
+		if !slices.Contains(unused, t.Name) && !slices.ContainsFunc(pages, isMet) {
+			all = append(all, t.Condition)
+		}
+	}
+	return all
 }
 
 // unused returns the names in a filter that none of the pages has, if there are pages.

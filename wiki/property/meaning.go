@@ -14,7 +14,10 @@ const (
 	ArchivedName = "archived"
 	OwnerName    = "owner"
 	ReviewName   = "review"
+	TagsName     = "tags"
 	TitleName    = "title"
+
+	ownersName = "owners"
 )
 
 // IsTechnical reports whether a property is for programs. Readers see those folded.
@@ -29,7 +32,7 @@ func (p Property) IsTechnical() bool {
 		"editor", "editurl", "custom_edit_url", "datecreated", "prev", "next", "translationkey":
 		return true
 	case ArchivedName:
-		return isTruthValue(p.first()) // the banner says it
+		return IsTruthValue(p.first()) // the banner says it
 	}
 	for _, prefix := range []string{"_", "sidebar_", "nav_", "toc_", "hide_", "redirect_", "pagination_", "search_", "og_", "seo_", "meta_"} {
 		if strings.HasPrefix(name, prefix) {
@@ -39,16 +42,21 @@ func (p Property) IsTechnical() bool {
 	return p.IsNested || strings.HasSuffix(name, "_order")
 }
 
-func isTruthValue(value string) bool {
-	return isTrue(value) || strings.EqualFold(value, "false") || strings.EqualFold(value, "no")
+// IsTruthValue reports whether a value says yes or no.
+func IsTruthValue(value string) bool {
+	return IsTrue(value) || strings.EqualFold(value, "false") || strings.EqualFold(value, "no")
 }
 
-func isTrue(value string) bool {
+// IsTrue reports whether a value says yes.
+func IsTrue(value string) bool {
 	return strings.EqualFold(value, "true") || strings.EqualFold(value, "yes")
 }
 
+// IsOwnerName reports whether a property says who keeps a page current.
+func IsOwnerName(name string) bool { return SameName(name, OwnerName) || SameName(name, ownersName) }
+
 // IsArchived reports whether the page says that it is no longer kept current.
-func (f FrontMatter) IsArchived() bool { return isTrue(f.Find(ArchivedName).first()) }
+func (f FrontMatter) IsArchived() bool { return IsTrue(f.Find(ArchivedName).first()) }
 
 // Review is what the properties of a page say about its reviews.
 type Review struct {

@@ -184,11 +184,21 @@ func (p *Property) first() string {
 	return p.Values[0]
 }
 
+// Link returns the target and the label of a value that is one wikilink.
+func Link(value string) (target, label string, isLink bool) {
+	inner, isLink := strings.CutPrefix(strings.TrimSpace(value), "[[")
+	if !isLink || !strings.HasSuffix(inner, "]]") || strings.Index(inner, "]]") != len(inner)-len("]]") {
+		return "", "", false
+	}
+	target, label, _ = strings.Cut(strings.TrimSuffix(inner, "]]"), "|")
+	return strings.TrimSpace(target), strings.TrimSpace(label), true
+}
+
 // Plain returns a value without the marks of a mention, a tag or a link: ann for @ann, Plan for [[Plan|the plan]].
 func Plain(value string) string {
 	value = strings.TrimSpace(value)
-	if inner, isLink := strings.CutPrefix(value, "[["); isLink && strings.Index(inner, "]]") == len(inner)-len("]]") {
-		value, _, _ = strings.Cut(strings.TrimSuffix(inner, "]]"), "|")
+	if target, _, isLink := Link(value); isLink {
+		value = target
 	}
 	if len(value) > 1 && (value[0] == '@' || value[0] == '#') {
 		return value[1:]

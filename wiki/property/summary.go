@@ -2,6 +2,7 @@ package property
 
 import (
 	"iter"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -101,7 +102,7 @@ func (s Summary) Values(name string) []string {
 // Owners returns who keeps the page current, without marks. "ann, bob" names two, and "Smith, Ann" perhaps one, so a
 // value with commas stands beside its parts.
 func (s Summary) Owners() (all []string) {
-	for _, value := range append(s.Values(OwnerName), s.Values("owners")...) {
+	for _, value := range append(s.Values(OwnerName), s.Values(ownersName)...) {
 		all = append(all, Plain(value))
 		parts := strings.FieldsFunc(strings.ReplaceAll(value, " @", ","), func(r rune) bool { return strings.ContainsRune(",;，、", r) })
 		for i := 0; len(parts) > 1 && i < len(parts); i++ {
@@ -119,18 +120,26 @@ type Page struct {
 	Summary
 }
 
-// Values is [Summary.Values], except that three names also stand for what the wiki has found out: the title, the tags,
-// and the date of the next review under any of its names.
+// Values is [Summary.Values], except that four names also stand for what the wiki has found out: the title, the tags,
+// and the owners and the date of the next review under any of their names.
 func (p *Page) Values(name string) []string {
 	switch {
 	case SameName(name, TitleName):
 		return []string{p.Title}
-	case SameName(name, "tags") && len(p.Tags) > 0:
+	case SameName(name, TagsName) && len(p.Tags) > 0:
 		return p.Tags
 	}
 	values := p.Summary.Values(name)
-	if values == nil && p.Review != 0 && SameName(name, ReviewName) {
+	switch {
+	case values == nil && SameName(name, OwnerName):
+		return p.Summary.Values(ownersName)
+	case p.Review != 0 && SameName(name, ReviewName) && !slices.ContainsFunc(values, p.isDayOfReview):
 		return []string{p.Review.String()}
 	}
 	return values
+}
+
+func (s Summary) isDayOfReview(value string) bool {
+	day, _ := calendar.Parse(Plain(value)) // zero if it is none
+	return day == s.Review
 }

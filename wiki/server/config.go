@@ -73,6 +73,8 @@ type Config struct {
 	ReadRemote ReadRemote
 	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
 	SaveRemote func(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error)
+	// Owner tells tables of pages whom the name of an owner means. Nil: it has only its spelling.
+	Owner Owner
 	// Site is the name of the wiki. Empty: "erwik".
 	Site string
 	// NodeName is the name of this node. If empty, the first four characters of its ID.
@@ -126,3 +128,7 @@ type FileChunks interface {
 	OpenChunk(id storage.ChunkID) (*storage.Chunk, error)
 	RecheckChunks(h storage.Hash) (missing int, err error)
 }
+
+// Owner returns a test of whether the person or group with a name is among the owners that a page names, as far as a
+// reader may know.
+type Owner func(reader authz.Principal, name string) (isAmong func(owners []string) bool, err error)

@@ -30,6 +30,7 @@ type Shared struct {
 	NodeEvents *Feed                          // state of the nodes, for open browsers
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
 	Federates  bool                           // see Config
+	Owner      Owner                          // see Config
 	Markdown   *markdown.Renderer
 	Metrics    *metrics.Set
 	Limits     *Limits
@@ -71,6 +72,7 @@ func newShared(cfg *Config) (*Shared, error) {
 		Mesh:       cfg.Mesh,
 		NodeEvents: NewFeed(),
 		Federates:  cfg.Federates,
+		Owner:      cfg.Owner,
 		Markdown:   markdown.New(),
 		Metrics:    metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:        cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),

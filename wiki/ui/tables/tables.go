@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
@@ -109,15 +110,21 @@ func (e *Expander) fill(show *screens.Register, text string, holder page.Name) e
 		return err
 	}
 	e.scanned += len(folder.Pages)
-	result, err := pagequery.Select(folder.Pages, filter, e.today)
+	reader := pagequery.Reader{Today: e.today, Holder: holder, Names: pagequery.NamesIn(e.wiki)}
+	result, err := pagequery.Select(folder.Pages, filter, reader)
 	if err != nil {
 		return err
 	}
-	show.Columns = columnsOf(filter, result.Pages)
+	columns := columnsOf(filter, result.Pages)
 	wanted := result.Pages[:min(len(result.Pages), cmp.Or(filter.Limit, pagequery.DefaultRows))]
 	var shown int
-	if show.Rows, shown, err = e.rows(wanted, show.Columns); err != nil {
+	if show.Rows, shown, err = e.rows(wanted, columns); err != nil {
 		return err
+	}
+	show.Headings = []screens.Heading{headingOf(&result, property.TitleName, shown)}
+	show.Headings[0].Name = e.lang.T("Page")
+	for _, name := range columns {
+		show.Headings = append(show.Headings, headingOf(&result, name, shown))
 	}
 	show.Count = e.lang.T("%d pages", shown)
 	if shown < len(result.Pages) {
@@ -125,13 +132,20 @@ func (e *Expander) fill(show *screens.Register, text string, holder page.Name) e
 	}
 	show.Notes, show.Hints = e.notes(folder, result), e.hints(folder, result)
 	if !e.ForEditor {
-		e.offerNew(show, folder.Name)
+		e.offerNew(show, folder.Name, columns)
 		return nil
 	}
 	filter.Where, filter.Show = append([]api.Condition{}, filter.Where...), append([]string{}, filter.Show...) // never null
 	encoded, err := json.Marshal(filter)
 	show.Filter = string(encoded)
 	return err
+}
+
+// headingOf returns the heading of a property in a table that shows so many pages of a result.
+func headingOf(result *pagequery.Result, name string, rows int) screens.Heading {
+	ascending, descending := result.Orders(name, rows)
+	join := func(indexes []int) string { return strings.Join(api.Map(indexes, strconv.Itoa), " ") }
+	return screens.Heading{Name: name, Ascending: join(ascending), Descending: join(descending)}
 }
 
 // columnsOf returns the properties that a filter shows beside the title, or else the commonest ones of its pages.
@@ -156,6 +170,12 @@ func (e *Expander) hints(folder pagequery.Folder, result pagequery.Result) (all 
 	if len(result.Unused) > 0 {
 		all = append(all, e.lang.T("No page here has a value for: %s", e.lang.List(result.Unused)))
 	}
+	for _, c := range result.Unmet {
+		all = append(all, e.lang.T("No page here meets the condition: %s", c.Name+" "+c.Operator+" "+cmp.Or(c.Value, `""`)))
+	}
+	if len(all) == 0 && len(result.Pages) == 0 && len(folder.Pages) > 0 {
+		all = append(all, e.lang.T("No page here meets all conditions at once"))
+	}
 	for _, l := range result.Lacking {
 		all = append(all, e.lang.T("%d pages have no value for: %s", l.Pages, l.Name))
 	}
@@ -179,6 +199,9 @@ func (e *Expander) notes(folder pagequery.Folder, result pagequery.Result) (all 
 	if n := len(result.Unclear); n > 0 {
 		note(e.lang.T("%d pages are left out, because a date or number is unclear:", n), result.Unclear)
 	}
+	if n := len(result.Unsorted); n > 0 {
+		note(e.lang.T("These pages are not sorted, because their date is unclear:"), result.Unsorted)
+	}
 	if n := len(result.Cut); n > 0 {
 		note(e.lang.T("%d pages have more properties than a table can use:", n), result.Cut)
 	}
@@ -187,18 +210,18 @@ func (e *Expander) notes(folder pagequery.Folder, result pagequery.Result) (all 
 
 // offerNew gives a table the links to a new page in its folder, and to the template for those. Without a template,
 // both begin with the table's columns.
-func (e *Expander) offerNew(show *screens.Register, folder string) {
+func (e *Expander) offerNew(show *screens.Register, folder string, columns []string) {
 	if !e.layout.MayWrite(e.r, page.Name(folder)) {
 		return
 	}
-	query := url.Values{"in": {folder}, "property": show.Columns}
+	query := url.Values{"in": {folder}, "property": columns}
 	if folder != "" {
 		template, exists := e.templateOf(page.Name(folder))
 		edit := server.PageURL(template) + "?edit"
 		if exists {
 			query = url.Values{"in": {folder}, "use": {parameterOf(template)}}
-		} else if len(show.Columns) > 0 {
-			edit += "&" + url.Values{"property": show.Columns}.Encode()
+		} else if len(columns) > 0 {
+			edit += "&" + url.Values{"property": columns}.Encode()
 		}
 		if e.layout.MayWrite(e.r, template) {
 			show.TemplateURL, show.HasTemplate = edit, exists

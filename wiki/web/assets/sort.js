@@ -4,17 +4,40 @@
 /** @typedef {(text: string) => number} Reader returns NaN for a text that it does not understand. */
 
 const number = /^[~≈<>≤≥ ]*(?<before>[-−–+(]?) ?(?:[A-Z]{0,2}\p{Sc}|[A-Z]{3} )? ?(?<sign>[-−–]?)(?<digits>[.,]?\d(?:[.,'’]?\d| \d{3}(?!\d))*)(?<power>[eE][-+]?\d+)? ?(?<unit>\p{L}*)\D*$/u;
-const clock = /[T ,]+(\d\d?):(\d\d)(?::(\d\d))? ?([ap]m)?.*$/i;
+const clock = /(?:^|[T ,]+)(\d\d?):(\d\d)(?::(\d\d)(?:\.\d+)?)? ?([ap]m)? ?(.*)$/i;
+const zone = /^\(?(?:UTC|GMT)?([-+])(\d\d?):?(\d\d)?\)?$/i;
 const yearLast = /^(\d\d?)([./-]) ?(\d\d?)\2 ?(\d{4}|\d\d)$/;
+
+/** @type {Record<string, number>} */
+const factors = { k: 1e3, K: 1e3, m: 1e6, M: 1e6, Mio: 1e6, million: 1e6, B: 1e9, G: 1e9, bn: 1e9, Mrd: 1e9, billion: 1e9, 万: 1e4, 亿: 1e8 };
 
 /** @type {Record<string, number>[]} Units that can be compared. A column uses the family that fits most of its cells. */
 const unitFamilies = [
-  { k: 1e3, K: 1e3, m: 1e6, M: 1e6, Mio: 1e6, million: 1e6, B: 1e9, G: 1e9, bn: 1e9, Mrd: 1e9, billion: 1e9, 万: 1e4, 亿: 1e8 },
-  { B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 },
-  { ns: 1e-9, μs: 1e-6, ms: 1e-3, s: 1, m: 60, min: 60, h: 3600, hour: 3600, hours: 3600, d: 86400, day: 86400, days: 86400, week: 604800, weeks: 604800 },
+  { b: 1, kb: 1e3, mb: 1e6, gb: 1e9, tb: 1e12, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30, tib: 2 ** 40 },
+  {
+    ns: 1e-9, μs: 1e-6, ms: 1e-3, s: 1, sec: 1, second: 1, m: 60, min: 60, minute: 60,
+    h: 3600, hr: 3600, hour: 3600, d: 86400, day: 86400, week: 604800, month: 2629800, year: 31557600,
+  },
   { mm: 1e-3, cm: 1e-2, m: 1, km: 1e3 },
   { mg: 1e-3, g: 1, kg: 1e3, t: 1e6 },
 ];
+
+/** scaleIn returns what a unit is worth in a family, or 0. @param {Record<string, number>} family @param {string} typed */
+function scaleIn(family, typed) {
+  const unit = family === factors ? typed : typed.toLowerCase().replace(/(?<=..)s$/, "");
+  return Object.hasOwn(family, unit) ? family[unit] : 0;
+}
+
+/** scalesOf returns what a number is multiplied by, for each unit. @param {string[]} column @param {string[]} units are those of its numbers. */
+function scalesOf(column, units) {
+  const all = [factors, ...unitFamilies];
+  const isLabel = (/** @type {string} */ letter) => letter === "b" || !all.some((family) => scaleIn(family, letter));
+  if (column.some((text) => /^\d+[a-z]$/i.test(text) && isLabel(text.slice(-1)))) return () => 1; // room 12a, so 12k is one, too
+  const used = (/** @type {Record<string, number>} */ family) => units.map((unit) => scaleIn(family, unit)).filter(Boolean);
+  const best = all.reduce((a, b) => used(b).length > used(a).length ? b : a);
+  const bare = best === factors ? 1 : used(best).reduce((a, b) => Math.min(a, b));
+  return (/** @type {string} */ unit) => scaleIn(best, unit) || bare;
+}
 
 /** decimalMarkOf lets the numbers of a column tell what 1,200 means, and else the language. @param {string[]} all @param {string} lang */
 function decimalMarkOf(all, lang) {
@@ -31,8 +54,7 @@ function decimalMarkOf(all, lang) {
 function numberReader(column, lang) {
   const found = column.map((text) => number.exec(text)?.groups).filter((parts) => parts !== undefined);
   const mark = decimalMarkOf(found.map(({ digits }) => digits), lang);
-  const fit = (/** @type {Record<string, number>} */ family) => found.filter(({ unit }) => Object.hasOwn(family, unit)).length;
-  const units = new Map(Object.entries(unitFamilies.reduce((best, family) => fit(family) > fit(best) ? family : best)));
+  const scaleOf = scalesOf(column, found.map(({ unit }) => unit));
   return (text) => {
     const parts = number.exec(text)?.groups;
     if (!parts) return NaN;
@@ -40,7 +62,7 @@ function numberReader(column, lang) {
     if (!/^\d*$|^\d{1,3}(\D\d{2,3})*\D\d{3}$/.test(whole)) return NaN;
     const amount = Number([whole.replace(/\D/g, ""), ...fraction].join(".") + (parts.power ?? ""));
     const sign = /[-−–(]/.test(parts.before + parts.sign) ? -1 : 1;
-    return sign * amount * (units.get(parts.unit) ?? 1);
+    return sign * amount * scaleOf(parts.unit);
   };
 }
 
@@ -87,22 +109,34 @@ function dateReader(column, lang) {
   }
 
   return (text) => {
-    const [year, month, day] = dayOf(text.replace(clock, "")).map(Number);
+    const date = text.replace(clock, ""), [, hour = 0, minute = 0, second = 0, half, rest = ""] = clock.exec(text) ?? [];
+    const isTimeAlone = text !== "" && date === "" && rest === "" && Number(hour) <= 24 && Number(minute) < 60;
+    const [year, month, day] = isTimeAlone ? [1970, 1, 1] : dayOf(date).map(Number);
     if (!(month >= 1 && month <= 12 && day >= 1 && day <= 31)) return NaN;
-    const [, hour = 0, minute = 0, second = 0, half] = clock.exec(text) ?? [];
     const hours = half ? Number(hour) % 12 + (/p/i.test(half) ? 12 : 0) : Number(hour);
-    return Date.UTC(year, month - 1, day, hours, Number(minute), Number(second));
+    const isRange = / \d\d?:\d\d ?-/.test(text); // 9:30-10:30
+    const [, sign = "+", zoneHours = 0, zoneMinutes = 0] = !isRange && zone.exec(rest) || [];
+    const offset = Number(sign + "1") * (60 * Number(zoneHours) + Number(zoneMinutes));
+    return Date.UTC(year, month - 1, day, hours, Number(minute) - offset, Number(second));
   };
 }
 
-/** valuesOf reads a column as dates or numbers, or returns null if it has words, versions or addresses. @param {string[]} column @param {string} lang */
+/**
+ * valuesOf reads a column as dates or numbers, or returns null if it has words, versions or addresses. Its type is the one that at least
+ * half of the cells with digits have, as in wiki/pagequery/column.go. Without such cells, it may have the names of months.
+ * @param {string[]} column
+ * @param {string} lang
+ */
 function valuesOf(column, lang) {
-  const fitsMost = (/** @type {number[]} */ values) => 2 * values.filter(Number.isFinite).length >= column.filter(Boolean).length;
+  const deciding = column.some((text) => /\d/.test(text)) ? /\d/ : /./;
+  const voters = [...column.keys()].filter((i) => deciding.test(column[i]));
+  const mostAre = (/** @type {(i: number) => boolean} */ fits) => 2 * voters.filter(fits).length >= voters.length;
   const dates = column.map(dateReader(column, lang));
-  if (fitsMost(dates)) return dates;
+  if (mostAre((i) => Number.isFinite(dates[i]))) return dates;
   const numbers = column.map(numberReader(column, lang));
-  const hasVersions = column.some((text, i) => Number.isNaN(numbers[i]) && /^\d+\.\d+\.\d/.test(text));
-  return fitsMost(numbers) && !hasVersions ? numbers : null;
+  const showsVersion = column.some((text, i) => Number.isNaN(numbers[i]) && Number.isNaN(dates[i]) && /^v?\d+\.\d+\.\d/i.test(text));
+  if (showsVersion && mostAre((i) => /^v?\d+(\.\d+)*$|^v?\d+\.\d+\.\d/i.test(column[i]))) return null;
+  return mostAre((i) => Number.isFinite(numbers[i])) ? numbers : null;
 }
 
 /**
@@ -117,7 +151,8 @@ export function orderOf(cells, lang, direction) {
   const ranks = column.map((text, i) => Number(text === "") + Number(Number.isNaN(values?.[i])));
   return [...column.keys()].sort((a, b) => {
     if (ranks[a] !== ranks[b]) return ranks[a] - ranks[b];
-    return direction * (values && ranks[a] === 0 ? values[a] - values[b] : compare(column[a], column[b]));
+    const difference = values && ranks[a] === 0 ? values[a] - values[b] : 0;
+    return direction * (difference || compare(column[a], column[b])); // the text tells 12a from 12, and long numbers apart
   });
 }
 
@@ -151,7 +186,9 @@ export function sortBy(heading) {
   if (next) {
     const rows = moved.filter((node) => node instanceof HTMLTableRowElement);
     const cells = rows.map((row) => shownText(row.cells[heading.cellIndex]));
-    moved = orderOf(cells, languageOf(table), next === "ascending" ? 1 : -1).map((i) => rows[i]);
+    const given = heading.dataset[next]?.split(" ").map(Number); // a table of pages has seen more of its column than it shows
+    const order = given?.length === rows.length ? given : orderOf(cells, languageOf(table), next === "ascending" ? 1 : -1);
+    moved = order.map((i) => rows[i]);
     heading.setAttribute("aria-sort", next);
   }
   for (const node of moved) body.append(node);

@@ -22,6 +22,12 @@ const comparisons = {
   '!= ""': tr("is not empty"),
 };
 
+/** @type {Condition[]} What lists the pages with the badge "Review overdue". */
+const overdue = [{ name: "review", operator: "<", value: "today" }, { name: "archived", operator: "!=", value: "true" }];
+
+/** @param {Condition} a @param {Condition} b */
+const isSame = (a, b) => a.name === b.name && a.operator === b.operator && a.value === b.value;
+
 /** quoted keeps the signs in a name or value from being read as those of the block. @param {string} words */
 const quoted = (words) => /^$|[,"'[\]`=!<>]|^\s|\s$/.test(words) ? JSON.stringify(words) : words;
 
@@ -51,7 +57,7 @@ function blocksIn(text) {
 
 /** @typedef {ReturnType<typeof blocksIn>[number]} FoundBlock */
 
-/** readBlock asks the node what a block says. Without a filter, it has a mistake. @param {FoundBlock} block */
+/** readBlock asks the node what a block says. Without a filter, it has a mistake. @param {{lines: string, margin: string}} block */
 async function readBlock({ lines, margin }) {
   const bare = lines.replace(new RegExp(`^[ \\t>]{0,${margin.length}}`, "gm"), "");
   /** @type {{response: Response | null, body?: {html: string}, detail?: string}} */
@@ -59,7 +65,9 @@ async function readBlock({ lines, margin }) {
   if (!body) return { problem: whyFailed(response, detail) };
   const shown = new DOMParser().parseFromString(body.html, "text/html").body;
   const json = shown.querySelector("[data-filter]")?.getAttribute("data-filter");
-  return json ? { filter: /** @type {PageFilter} */ (JSON.parse(json)) } : { problem: shown.textContent.trim() };
+  if (!json) return { problem: (shown.querySelector(".callout p") ?? shown).textContent.trim(), isMistake: true };
+  const outcome = Array.from(shown.querySelectorAll(".meta span, p.callout"), (part) => part.textContent).join(" · ");
+  return { filter: /** @type {PageFilter} */ (JSON.parse(json)), outcome };
 }
 
 /** @param {Record<string, string>} labels by value @param {string} value */
@@ -154,14 +162,20 @@ class Columns {
 class Conditions {
   /** @param {Condition[]} where @param {HTMLDataListElement} names */
   constructor(where, names) {
+    /** @type {HTMLDataListElement} */
     this.names = names;
     /** @type {PropertyUse[]} */
     this.uses = [];
     /** @type {Set<() => Condition>} */
     this.rows = new Set();
     this.more = quietButton(tr("Add a condition"), () => this.add({ name: "", operator: "=", value: "" }).focus());
-    this.dom = group(tr("Conditions"), this.more);
-    where.forEach((condition) => this.add(condition));
+    const isOverdue = overdue.every((part) => where.some((condition) => isSame(condition, part)));
+    this.overdue = tickField(tr("Only pages whose review is overdue"), isOverdue);
+    this.overdue.box.name = "overdue";
+    this.dom = group(tr("Conditions"), this.more, this.overdue.dom);
+    for (const condition of where) {
+      if (!isOverdue || !overdue.some((part) => isSame(condition, part))) this.add(condition);
+    }
   }
 
   /** @param {Condition} condition */
@@ -195,7 +209,8 @@ class Conditions {
   }
 
   read() {
-    return Array.from(this.rows, (read) => read()).filter(({ name }) => name !== "");
+    const typed = Array.from(this.rows, (read) => read()).filter(({ name }) => name !== "");
+    return this.overdue.box.checked ? [...typed, ...overdue] : typed;
   }
 }
 
@@ -240,6 +255,25 @@ class FilterForm {
   }
 }
 
+/** outcomeOf returns a line that says how many pages the form lists at present, and why none. @param {FilterForm} form */
+function outcomeOf(form) {
+  const dom = element("p", { className: "meta", role: "status" });
+  let timer = 0, asked = /** @type {string | null} */ (null);
+  async function ask() {
+    const lines = linesOf(form.read());
+    if (lines === asked) return;
+    asked = lines;
+    const { outcome, problem } = await readBlock({ lines, margin: "" });
+    if (lines === asked) dom.textContent = outcome ?? problem ?? "";
+  }
+  function update() {
+    clearTimeout(timer);
+    timer = setTimeout(ask, pause);
+  }
+  update();
+  return { dom, update };
+}
+
 /** findAgain returns a block after other writers may have moved it, or nothing if they have changed it. @param {Editor} editor @param {FoundBlock} block */
 function findAgain(editor, { from, lines }) {
   const equal = blocksIn(editor.text()).filter((other) => other.lines === lines);
@@ -262,12 +296,15 @@ export async function showForm(editor, at) {
   await form.followFolder();
   const first = linesOf(form.read());
 
-  function submit() {
+  async function submit() {
     form.columns.adder.take();
     if (form.columns.shown.length > most.columns) return shown.fail(tr("Choose at most %s columns.", String(most.columns)));
-    if (editor.isLocked()) return shown.fail(tr("The page is being saved."));
     const lines = linesOf(form.read());
     if (block && lines === first) return shown.close();
+    const checked = await readBlock({ lines, margin: "" }); // without an answer, the page will say what is wrong
+    if (!shown.dialog.isConnected) return; // it was cancelled meanwhile
+    if (checked.isMistake) return shown.fail(checked.problem);
+    if (editor.isLocked()) return shown.fail(tr("The page is being saved."));
     const present = block && findAgain(editor, block);
     if (block && !present) return shown.fail(tr("Somebody else has changed this table. Cancel, and open it again."));
     shown.close();
@@ -276,6 +313,8 @@ export async function showForm(editor, at) {
   }
 
   const actions = block ? [sourceButton(editor, () => shown.close(), () => (findAgain(editor, block) ?? block).from)] : [];
-  const shown = showFormDialog(editor, { title: tr("Table of pages"), fields: form.parts, actions, go: block ? tr("Done") : tr("Insert"), submit });
+  const outcome = outcomeOf(form), fields = [...form.parts, outcome.dom];
+  const shown = showFormDialog(editor, { title: tr("Table of pages"), fields, actions, go: block ? tr("Done") : tr("Insert"), submit });
+  for (const type of ["input", "change", "click", "keyup"]) shown.dialog.addEventListener(type, outcome.update);
   return "";
 }
