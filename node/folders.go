@@ -85,7 +85,9 @@ func (n *Node) openFolders() error {
 		return nil
 	})
 	for _, one := range shared {
-		f, err := folder.Open(n.folderConfig(one, s.Author))
+		cfg := n.folderConfig(one, s.Author)
+		cfg.Claims = n.team.claims.NewSource()
+		f, err := folder.Open(cfg)
 		if err != nil {
 			return err
 		}

@@ -121,7 +121,7 @@ func (n *Node) mountWiki() error {
 	intercept := n.accessWeb.Personal.AtFirstUse(n.interceptor(), n.log)
 	return n.wiki.Mount(server.Features{
 		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(intercept), LoginPage: n.accessWeb.LoginPage,
-		Guests: n.guests, HasSession: n.together.HasSession,
+		Guests: n.guests, HasSession: n.together.HasSession, ClaimOn: n.team.claims.On,
 		Git: n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		BackupsOnDisk: n.backupsOnDisk,
 		Team:          true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,

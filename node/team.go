@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/team/agent"
+	"github.com/erwik/erwik/team/claim"
 	"github.com/erwik/erwik/team/comment"
 	"github.com/erwik/erwik/team/notify"
 	"github.com/erwik/erwik/team/presence"
@@ -28,6 +29,7 @@ type team struct {
 	watches  *watch.Lists
 	sender   *notify.Sender
 	editors  *presence.Tracker
+	claims   *claim.Table
 	settings setting.Table
 }
 
@@ -41,6 +43,7 @@ func (n *Node) openTeam() (err error) {
 		DisplayName: pages.Byline, KnownOn: pages.KnownOn,
 		Announce: func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
+	t.claims = claim.New(claim.Config{Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindClaims), NameOf: n.member.NameOf, Logger: n.log})
 	n.onClose(func() error {
 		return errors.Join(t.comments.Close(), t.mentions.Close(), t.watches.Close(), t.settings.Close())
 	})
@@ -67,7 +70,7 @@ func (n *Node) teamRoutes() []route.Route {
 }
 
 func (n *Node) startTeam() error {
-	n.run(n.team.sender.Run, n.team.editors.Run, func(ctx context.Context) { n.team.mentions.Run(ctx, n.log) })
+	n.run(n.team.sender.Run, n.team.editors.Run, n.team.claims.Run, func(ctx context.Context) { n.team.mentions.Run(ctx, n.log) })
 	n.wiki.EveryWhileWatched(time.Second, func() { n.wiki.Announce("comments", n.team.comments.TakeChanged()) })
 	return nil
 }

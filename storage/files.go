@@ -2,6 +2,7 @@ package storage
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"golang.org/x/sync/semaphore"
@@ -25,7 +26,7 @@ import (
 //  4. In an open store, an unneeded chunk is hidden under the write lock before it is removed. A save checks its chunks
 //     under that lock, so it never names a chunk that is about to go.
 //
-// Lock order: moveMu, the write lock, mu. Erase and Purge also hold moveMu while they remove chunks.
+// Lock order: moveMu, moving in ascending order, the write lock, mu. Erase and Purge also hold moveMu while they remove chunks.
 type fileStore struct {
 	dir    *directory
 	db     *database
@@ -33,8 +34,10 @@ type fileStore struct {
 	erased *erasedState // only read
 
 	chunks     *chunk.Dir
-	incomplete int                 // commits with missing chunks; guarded by write
-	moveMu     sync.Mutex          // held while chunks move to their place or are removed
+	incomplete int             // commits with missing chunks; guarded by write
+	moveMu     sync.RWMutex    // held for reading while chunks move to their place, and for writing while they are removed
+	moving     [256]sync.Mutex // held while a chunk moves, by its first byte
+	arrivals   chunkWatchers
 	throttleMu sync.Mutex          // held, with no other lock, while an upload yields to saves
 	writers    *semaphore.Weighted // the goroutines that write chunks for long uploads
 	buffers    sync.Pool           // of *[]byte, for those chunks
@@ -128,9 +131,30 @@ func (f *fileStore) removeLeftovers() error {
 	return f.removeChunks(left)
 }
 
+// lockMove keeps others from moving the chunks ids, and from removing any chunk, until unlock is called. Other chunks may
+// move meanwhile, so that files which arrive together share their syncs.
+func (f *fileStore) lockMove(ids ...ChunkID) (unlock func()) {
+	var firsts []byte
+	for _, id := range ids {
+		firsts = append(firsts, id[0])
+	}
+	slices.Sort(firsts)
+	firsts = slices.Compact(firsts)
+	f.moveMu.RLock()
+	for _, first := range firsts {
+		f.moving[first].Lock()
+	}
+	return func() {
+		for _, first := range firsts {
+			f.moving[first].Unlock()
+		}
+		f.moveMu.RUnlock()
+	}
+}
+
 // finishMove completes the arrival of the chunks ids, which have just been renamed to their final paths. It syncs their
-// folders, lets readers see the chunks, and takes them off the list of missing chunks. The caller holds moveMu, but not
-// the write lock.
+// folders, lets readers see the chunks, and takes them off the list of missing chunks. The caller has called lockMove,
+// and does not hold the write lock.
 func (f *fileStore) finishMove(ids []ChunkID) error {
 	err := f.chunks.Sync(ids)
 	f.chunks.Show(ids)
@@ -141,6 +165,7 @@ func (f *fileStore) finishMove(ids []ChunkID) error {
 		if err := f.chunkArrived(id); err != nil {
 			return err
 		}
+		f.arrivals.tell(id)
 	}
 	return nil
 }

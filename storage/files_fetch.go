@@ -43,8 +43,7 @@ func (f *fileStore) finishPart(id ChunkID) error {
 	if err := f.chunks.CheckPart(id); err != nil {
 		return err
 	}
-	f.moveMu.Lock()
-	defer f.moveMu.Unlock()
+	defer f.lockMove(id)()
 	if missing, err := f.isMissingChunk(id); err != nil || !missing {
 		return errors.Join(err, f.chunks.DropPart(id))
 	}
@@ -83,11 +82,10 @@ func (f *fileStore) putMissingChunk(ctx context.Context, id ChunkID, data []byte
 }
 
 // moveIfMissing makes the synced temporary file at path the chunk id, if a commit still lacks that chunk. It checks
-// this under moveMu, because a fetch or an erasure may have finished while the file was written. If moved is false, the
+// this under lockMove, because a fetch or an erasure may have finished while the file was written. If moved is false, the
 // caller removes the file.
 func (f *fileStore) moveIfMissing(path string, id ChunkID) (moved bool, err error) {
-	f.moveMu.Lock()
-	defer f.moveMu.Unlock()
+	defer f.lockMove(id)()
 	if missing, err := f.isMissingChunk(id); err != nil || !missing {
 		return false, err
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"io"
+	"maps"
 	"slices"
 	"sync"
 
@@ -108,8 +109,7 @@ func (u *Upload) moveChunks() error {
 		return ErrClosed
 	}
 	defer f.db.endCall()
-	f.moveMu.Lock()
-	defer f.moveMu.Unlock()
+	defer f.lockMove(slices.Collect(maps.Keys(u.created))...)()
 	var moving []ChunkID
 	batch := f.db.NewBatch()
 	defer batch.Close()
@@ -155,6 +155,10 @@ func (u *Upload) Release() error {
 		err = errors.Join(err, f.dir.fs.Remove(path))
 	}
 	u.created = nil
+	if !slices.ContainsFunc(u.held, f.isUnused) { // as after each save, so that no release waits for the moves of others
+		u.held = nil
+		return err
+	}
 	f.moveMu.Lock()
 	defer f.moveMu.Unlock()
 	unused := u.releaseChunks()

@@ -56,6 +56,7 @@ const (
 	KindShortage     Kind = 25 // the owner has no room for all files; its key is empty
 	KindFiles        Kind = 26 // whether the owner has the content of all files that it knows of; its key is empty
 	KindObjects      Kind = 27 // the owner has, or may have, the only copy of an object; its key is empty
+	KindClaims       Kind = 28 // a file is open in a program at the owner; its key is a number
 )
 
 // Entry is a fact that its owner has signed.

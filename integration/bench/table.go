@@ -57,6 +57,7 @@ func (b *bench) parts() []part {
 		{name: "large", run: largeFileBench{b}.measure, method: largeFileMethod, needs: []string{"ip"}},
 		{name: "internet", run: b.internet, needs: []string{"ip", "git", "syncthing"}, method: fmt.Sprintf(internetMethod, congestionControl())},
 		{name: "folder", run: b.folder, method: folderMethod},
+		{name: "drive", run: driveBench{b}.measure, needs: []string{"syncthing"}, method: driveMethod},
 		{name: "idle", run: b.idle, method: idleMethod},
 		{name: "grpc", run: grpcBench{b}.measure, needs: []string{"nginx", grpcProgram()}, method: grpcMethod},
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},

@@ -60,7 +60,12 @@ type Folder struct {
 	Gone    int               `json:"gone,omitempty"`    // files that vanished at once; a user must confirm
 	OneSide int               `json:"one_side,omitempty"`
 	Unfit   map[string]string `json:"-"` // the files and pages that stay on one side → reason
-	// Withheld marks those of them that hold secrets.
+	// Conflicts counts its pages and attachments in conflict, and InConflict has their names.
+	Conflicts  int      `json:"conflicts,omitempty"`
+	InConflict []string `json:"-"`
+	// Unshared counts the open files of which other nodes are not told, because there are too many.
+	Unshared int `json:"-"`
+	// Withheld marks those of Unfit that hold secrets.
 	Withheld map[string]bool `json:"-"`
 	// Advice says how to go on with those of them that need more than another name or content.
 	Advice map[string]string `json:"-"`
@@ -75,6 +80,14 @@ type Folder struct {
 	Exposed []string `json:"-"`
 	// Foreign says that the files have come from another, open wiki.
 	Foreign bool `json:"foreign,omitempty"`
+}
+
+// Claim says that a program has a file open in a synced folder. It is advice, and keeps nobody from saving.
+type Claim struct {
+	File   string      // its name among pages and files
+	Commit format.Hash // a revision of it, which leads to its name after a rename
+	Holder string      // what its lock file calls the user: unverified text, which may be empty
+	Node   string      // the name of the node at which it is open
 }
 
 // FolderHold is a reason not to sync a folder.

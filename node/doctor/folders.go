@@ -5,10 +5,12 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // folderFindings reports the problems of the folders.
@@ -22,6 +24,14 @@ func (n *Node) folderFindings() (all []api.Finding) {
 		all = append(all, folderFinding(about, s, data))
 		if s.Foreign && s.Held == "" {
 			all = append(all, advise(api.LevelNote, about, "its files have come from another wiki, without their history", otherWikiAdvice(s, data)))
+		}
+		if s.Conflicts > 0 {
+			all = append(all, advise(api.LevelNote, about, "in conflict: "+words.List(api.Map(s.InConflict, withoutFilesFolder)),
+				"of an attachment and its conflicted copy, delete the one that you do not want. Resolve a page in the browser; see  erwik conflicts"))
+		}
+		if s.Unshared > 0 {
+			all = append(all, advise(api.LevelNote, about, "other nodes do not know that these are open: "+words.Count(s.Unshared, "file"),
+				"close some, and delete the lock files of programs that have crashed"))
 		}
 		all = append(all, oneSideFindings(about, s)...)
 	}
@@ -50,6 +60,8 @@ func folderFinding(about string, s folder.Status, data string) api.Finding {
 		return advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or start without --folder. Or, "+restore)
 	case s.Gone > 0:
 		return advise(api.LevelAct, about, "vanished at once: "+words.Count(s.Gone, "file")+"; their pages are kept", decide)
+	case s.Conflicts > 0:
+		return advise(api.LevelOK, about, files+", in conflict: "+words.Count(s.Conflicts, "file"), "")
 	case s.Waiting > 0:
 		return advise(api.LevelOK, about, files+", waiting to be compared: "+words.Count(s.Waiting, "file"), "")
 	case s.OneSide > 0:
@@ -57,6 +69,8 @@ func folderFinding(about string, s folder.Status, data string) api.Finding {
 	}
 	return advise(api.LevelOK, about, files+", equal to the wiki", "")
 }
+
+func withoutFilesFolder(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }
 
 func otherWikiAdvice(s folder.Status, data string) string {
 	return "if the disk of --data is missing, mount it and restart. If another node has that wiki, restart with:  --join HOST:PORT --token TOKEN" +

@@ -163,6 +163,9 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 		return err
 	}
 	remarks = append(remarks, unsearched...)
+	if claim, isClaimed := h.ClaimOn(name.Shown()); isClaimed {
+		remarks = append(remarks, web.Notice{Text: media.DescribeClaim(h.Lang, claim)})
+	}
 	remarks = append(remarks, screens.ErasedAgain(h.Lang, r)...)
 	if r.URL.Query().Has("redirects") {
 		remarks = append(remarks, h.redirectNotices(name)...)

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -32,6 +34,8 @@ type baseline struct {
 	Erased int `json:"erased,omitempty"`
 	// Doubted says that the changed file may hold erased content. Removing it then deletes no page.
 	Doubted bool `json:"doubted,omitempty"`
+	// Outdated says that the file was replaced while a program had it open, so its next save is a conflict.
+	Outdated bool `json:"outdated,omitempty"`
 
 	checked bool // the file was compared with the page since the start
 }
@@ -39,9 +43,13 @@ type baseline struct {
 // known reports whether the file and its page were equal once.
 func (n *baseline) known() bool { return len(n.Heads) > 0 }
 
+// isRead reports whether a baseline, which may be nil, describes its file as that was last seen.
+func (n *baseline) isRead() bool { return n != nil && n.known() && n.Time != 0 }
+
 // updated returns the baseline of a file that now shows heads.
 func (n *baseline) updated(disk *diskFile, heads []storage.Hash) *baseline {
 	u := &baseline{File: n.File, Heads: heads, Sum: disk.sum, Size: disk.size, Time: disk.time, Older: n.Older, checked: true}
+	u.Outdated = n.Outdated
 	if n.known() && !slices.Equal(n.Heads, heads) {
 		u.Older = append(slices.Clip(n.Older), n.Heads)
 		if len(u.Older) > maxOlder {
@@ -82,16 +90,17 @@ type baselines struct {
 
 	mu      sync.Mutex // guards all below
 	all     map[string]*baseline
-	sums    map[checksum]int  // how many files have these bytes
-	held    map[string]string // HeldAt → path
+	sums    map[uint64][]string // the known files, by the start of their checksums
+	fresh   map[string]bool     // the files that are not known
+	held    map[string]string   // HeldAt → path
 	unsaved map[string]bool
 
 	spellings spellings
 }
 
 func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
-	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, sums: map[checksum]int{}, unsaved: map[string]bool{}}
-	n.held = map[string]string{}
+	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, unsaved: map[string]bool{}}
+	n.sums, n.fresh, n.held = map[uint64][]string{}, map[string]bool{}, map[string]string{}
 	n.spellings = spellings{owners: map[string][]string{}, waiting: map[string][]string{}, directories: directories{}}
 	states, err := store.ReadState(prefix)
 	if err != nil {
@@ -102,12 +111,7 @@ func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 		if json.Unmarshal(s.Value, &stored) == nil { // otherwise the file counts as new
 			e := stored.baseline
 			e.File = cmp.Or(stored.OnDisk, e.File)
-			n.all[s.Name[len(prefix):]] = &e
-			n.spellings.move(s.Name[len(prefix):], nil, &e)
-			n.sums[e.Sum]++
-			if e.HeldAt != "" {
-				n.held[e.HeldAt] = s.Name[len(prefix):]
-			}
+			n.index(s.Name[len(prefix):], &e)
 		}
 	}
 	return n, nil
@@ -141,43 +145,60 @@ func (n *baselines) setFile(path, file string) {
 }
 
 // update is set after a comparison that began with the baseline old. If the file was touched
-// since, the next comparison reads it again.
-func (n *baselines) update(path string, old, e *baseline) {
+// since, the next comparison reads it again, and the result is false.
+func (n *baselines) update(path string, old, e *baseline) (isUntouched bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if now := n.all[path]; now != nil && now != old {
+	now := n.all[path]
+	if isUntouched = now == nil || now == old; !isUntouched {
 		if e == nil {
 			e = &baseline{File: now.File}
 		}
 		e.Time = 0
 	}
 	n.put(path, e)
+	return isUntouched
 }
 
 func (n *baselines) put(path string, e *baseline) {
 	before := n.all[path]
-	n.spellings.move(path, before, e)
-	if before != nil {
-		delete(n.held, before.HeldAt)
-		if n.sums[before.Sum]--; n.sums[before.Sum] == 0 {
-			delete(n.sums, before.Sum)
-		}
-	}
-	if e == nil {
-		delete(n.all, path)
-	} else {
-		n.all[path] = e
-		n.sums[e.Sum]++
-		if e.HeldAt != "" {
-			n.held[e.HeldAt] = path
-		}
-	}
+	n.index(path, e)
 	if before.isStored(path) || e.isStored(path) {
 		n.unsaved[path] = true
 		select {
 		case n.news <- struct{}{}:
 		default:
 		}
+	}
+}
+
+// index replaces the baseline of a path in memory; nil removes it.
+func (n *baselines) index(path string, e *baseline) {
+	before := n.all[path]
+	n.spellings.move(path, before, e)
+	keepsSum := before != nil && e != nil && before.known() && e.known() && before.Sum == e.Sum
+	if before != nil {
+		delete(n.all, path)
+		delete(n.fresh, path)
+		delete(n.held, before.HeldAt)
+	}
+	if before != nil && before.known() && !keepsSum {
+		start := before.Sum.start()
+		if n.sums[start] = slices.DeleteFunc(n.sums[start], func(other string) bool { return other == path }); len(n.sums[start]) == 0 {
+			delete(n.sums, start)
+		}
+	}
+	if e == nil {
+		return
+	}
+	n.all[path] = e
+	if e.HeldAt != "" {
+		n.held[e.HeldAt] = path
+	}
+	if !e.known() {
+		n.fresh[path] = true
+	} else if !keepsSum {
+		n.sums[e.Sum.start()] = append(n.sums[e.Sum.start()], path)
 	}
 }
 
@@ -240,18 +261,46 @@ func (n *baselines) heldPaths() []string {
 
 // newPaths returns the paths of the files that are not taken in yet.
 func (n *baselines) newPaths() []string {
-	return n.paths(func(e *baseline) bool { return !e.known() })
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Collect(maps.Keys(n.fresh))
+}
+
+// hasNew reports whether a file that is not taken in yet fulfils a condition, which must not ask the baselines.
+func (n *baselines) hasNew(match func(git string) bool) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for git := range n.fresh {
+		if match(git) {
+			return true
+		}
+	}
+	return false
+}
+
+// at returns the paths whose files have a name, or lie below it.
+func (n *baselines) at(file string) (paths []string) {
+	n.mu.Lock()
+	isDir := len(n.spellings.directories[filesys.Fold(file)]) > 0
+	twins := n.twinsLocked(file)
+	n.mu.Unlock()
+	if isDir {
+		dir := file + "/"
+		return n.paths(func(e *baseline) bool { return e.File == file || strings.HasPrefix(e.File, dir) })
+	}
+	for _, twin := range twins {
+		if twin.File == file {
+			paths = append(paths, twin.git)
+		}
+	}
+	return paths
 }
 
 // withSum returns the paths whose files have these bytes.
 func (n *baselines) withSum(sum checksum) []string {
 	n.mu.Lock()
-	count := n.sums[sum]
-	n.mu.Unlock()
-	if count == 0 { // as for most new files, which must not each cost a search
-		return nil
-	}
-	return n.paths(func(e *baseline) bool { return e.Sum == sum })
+	defer n.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(n.sums[sum.start()]), func(git string) bool { return n.all[git].Sum != sum })
 }
 
 // paths returns the paths whose baselines fulfil a condition.
@@ -284,7 +333,11 @@ func (n *baselines) byFile() map[string]filed {
 }
 
 // count returns how many files were equal to their pages once.
-func (n *baselines) count() int { return len(n.paths((*baseline).known)) }
+func (n *baselines) count() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.all) - len(n.fresh)
+}
 
 // save writes new baselines to the store.
 func (n *baselines) save() error {
@@ -297,7 +350,7 @@ func (n *baselines) save() error {
 		}
 		states = append(states, s)
 	}
-	clear(n.unsaved)
+	n.unsaved = map[string]bool{}
 	n.mu.Unlock()
 	if len(states) == 0 {
 		return nil

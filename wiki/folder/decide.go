@@ -10,6 +10,10 @@ type situation struct {
 	newer    bool // the page has other heads since then
 	erased   bool // what the file shows has been erased since, or is readable again
 	equal    bool // the file shows what readers see
+
+	// Of an attachment in conflict:
+	isVersion    bool // the file has shown one of its versions
+	isSuperseded bool // it has shown none of them
 }
 
 // action makes a file and its page equal.
@@ -22,6 +26,7 @@ const (
 	writeOut          // write the page to the file
 	removeFile        // the page was deleted
 	deletePage        // the file was deleted
+	giveWay           // the file was deleted, and the attachment has other versions
 )
 
 func (s situation) decide() action {
@@ -30,6 +35,8 @@ func (s situation) decide() action {
 		return accept
 	case !s.there && s.known && !s.newer:
 		return deletePage
+	case !s.there && s.known && s.isVersion:
+		return giveWay
 	case !s.there:
 		return writeOut // also if a user edited the page after the file was deleted
 	case s.equal && !s.conflict:
@@ -39,7 +46,7 @@ func (s situation) decide() action {
 		return accept
 	case !s.known || s.changed:
 		return takeIn
-	case !s.newer || s.conflict && !s.erased:
+	case !s.newer || s.conflict && !s.erased && !s.isSuperseded:
 		return nothing
 	case !s.live:
 		return removeFile

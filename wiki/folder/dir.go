@@ -127,6 +127,7 @@ func (f *Folder) begin(root *os.Root) error {
 	defer f.mu.Unlock()
 	f.dir = dir
 	f.started, f.hold, f.trouble = true, nil, ""
+	f.claims.noticed.Notify()
 	delete(f.failures, "")
 	return nil
 }
@@ -171,7 +172,7 @@ func (f *Folder) takeLeftover(root *os.Root, temp string) error {
 	if !strings.Contains(sums, hex.EncodeToString(d.sum[:8])) {
 		c := &compared{root: root, baseline: &baseline{File: temp}, disk: d, shown: s}
 		if n := f.baselines.get(git); n != nil {
-			c.baseline.Heads, c.baseline.Older = n.Heads, n.Older
+			c.baseline.Heads, c.baseline.Older, c.baseline.Outdated = n.Heads, n.Older, n.Outdated
 		}
 		if s.isPage() {
 			_, err = f.savePage(f.ctx, c)

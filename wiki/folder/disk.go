@@ -3,12 +3,14 @@ package folder
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"syscall"
 	"unicode/utf8"
 
@@ -19,6 +21,9 @@ import (
 
 // checksum is the SHA-256 of the bytes of a file.
 type checksum [sha256.Size]byte
+
+// start returns the first bytes as a number.
+func (s checksum) start() uint64 { return binary.BigEndian.Uint64(s[:]) }
 
 // MarshalText writes hex digits.
 func (s checksum) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, s[:]), nil }
@@ -65,10 +70,16 @@ var (
 
 func unfit(format string, a ...any) error { return &unfitError{why: fmt.Sprintf(format, a...)} }
 
+// peek is root.Lstat in one system call, where that opens each directory on the way. It follows links above the file, so
+// its answer may only be a reason to leave a file alone.
+func peek(root *os.Root, file string) (fs.FileInfo, error) {
+	return os.Lstat(filepath.Join(root.Name(), file))
+}
+
 // look returns a file without its content.
 func look(root *os.Root, file string) (*diskFile, error) {
 	for _, dir := range parents(file) {
-		if info, err := root.Lstat(dir); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+		if info, err := peek(root, dir); err == nil && info.Mode()&fs.ModeSymlink != 0 {
 			return nil, unfit("the folder %s is a link; links are not followed", dir)
 		}
 	}

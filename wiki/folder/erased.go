@@ -51,7 +51,14 @@ func (f *Folder) addErased() {
 }
 
 func (f *Folder) showingErased() []string {
-	return f.baselines.paths(func(n *baseline) bool { return !n.Doubted && f.showsErased(n) })
+	files := f.baselines.paths(func(n *baseline) bool { return !n.Doubted && f.showsErased(n) })
+	return append(files, api.Map(f.copies.find(f.isErasedCopy), func(row conflictedCopy) string { return row.Of })...)
+}
+
+// holdsErased reports whether the file at a git path, or a copy of it, shows an erased revision.
+func (f *Folder) holdsErased(git string) bool {
+	n := f.baselines.get(git)
+	return n != nil && f.showsErased(n) || slices.ContainsFunc(f.copies.of(git), f.isErasedCopy)
 }
 
 // showsErased reports whether a file got its content from a revision that has been erased since.
@@ -81,6 +88,15 @@ func (f *Folder) checkContent(c *compared, kind storage.Kind, content []byte) er
 		return errMayBeErased
 	}
 	return err
+}
+
+// checkBinaryBuffer is checkBuffer for an attachment that is no text, so that nothing in it tells what its program has read.
+// It follows the revision that the node has last written, unless a program had the file open then.
+func (f *Folder) checkBinaryBuffer(n *baseline) (stale bool, err error) {
+	if f.cfg.Pages.Erasures().Check(slices.Concat(n.Older...)...) != nil {
+		return false, errMayBeErased
+	}
+	return n.Outdated, nil
 }
 
 // checkBuffer is mayBeStale, but returns errMayBeErased if the editor may have shown an erased revision.

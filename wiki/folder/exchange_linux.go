@@ -18,7 +18,7 @@ func exchange(root *os.Root, a, b string) error {
 	return err
 }
 
-// moveNew renames a file within its folder. If the new name is taken, the error is errChanged.
+// moveNew renames a file. If the new name is taken, the error is errChanged.
 func moveNew(root *os.Root, from, to string) error {
 	err := renameat(root, from, to, unix.RENAME_NOREPLACE)
 	if errors.Is(err, errors.ErrUnsupported) {
@@ -33,8 +33,14 @@ func renameat(root *os.Root, from, to string, flags uint) error {
 		return err
 	}
 	defer dir.Close()
-	fd := int(dir.Fd())
-	err = unix.Renameat2(fd, path.Base(from), fd, path.Base(to), flags)
+	target := dir
+	if path.Dir(to) != path.Dir(from) {
+		if target, err = root.Open(path.Dir(to)); err != nil {
+			return err
+		}
+		defer target.Close()
+	}
+	err = unix.Renameat2(int(dir.Fd()), path.Base(from), int(target.Fd()), path.Base(to), flags)
 	switch {
 	case errors.Is(err, unix.EEXIST), errors.Is(err, unix.ENOENT):
 		return errChanged

@@ -1,6 +1,8 @@
 package folder
 
 import (
+	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -75,8 +77,8 @@ func ClosedMarker() []byte { return marker{ID: "id", Closed: true}.encode() }
 
 func TestDeletionWaitsForNewFiles(t *testing.T) {
 	f := &Folder{
-		baselines: &baselines{all: map[string]*baseline{"new.md": {}}}, jobs: newQueue(0, nil),
-		gone: map[string]time.Time{"old.md": {}}, departed: map[string]map[string]bool{},
+		baselines: &baselines{all: map[string]*baseline{"new.md": {}}, fresh: map[string]bool{"new.md": true}}, jobs: newQueue(0, nil),
+		claims: &claimer{}, gone: map[string]time.Time{"old.md": {}}, departed: map[string]map[string]bool{},
 	}
 	defer f.jobs.Close()
 	if !f.wasDeleted("old.md") {
@@ -86,4 +88,22 @@ func TestDeletionWaitsForNewFiles(t *testing.T) {
 	if f.wasDeleted("old.md") {
 		t.Error("a page is deleted before a new file has looked for its origin")
 	}
+}
+
+// CheckUnbuffered returns an error while the next save of a file counts as outdated. With isText, it does so while the
+// file's earlier texts are remembered.
+func (f *Folder) CheckUnbuffered(git string, isText bool) error {
+	if n := f.baselines.get(git); n.Outdated || isText && len(n.Older) > 0 {
+		return fmt.Errorf("got the baseline %+v, want no older buffer", n)
+	}
+	return nil
+}
+
+// Crash ends all work on the folder, and takes nothing back.
+func (f *Folder) Crash() error {
+	f.stop()
+	err := f.watcher.Close()
+	f.jobs.Close()
+	f.done.Wait()
+	return errors.Join(err, f.baselines.save())
 }

@@ -30,7 +30,7 @@ import (
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Finish, Rules, Joins and Heard.
+// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Finish, Rules, Joins, Heard and Claims.
 type Config struct {
 	Dir    string    // is created, unless it was in sync before
 	Prefix page.Name // the folder holds the pages below it; "" for all pages
@@ -57,6 +57,8 @@ type Config struct {
 	LacksRoom func() bool
 	// CheckSize returns why an attachment of size bytes may not enter the wiki, or nil. Nil: it may have 64 MiB.
 	CheckSize func(size int64) error
+	// Claims tells other folders which files are open here, and this one which are open elsewhere. Nil: nobody is told.
+	Claims Claims
 }
 
 // workers is how many files are compared at once. Their saves share syncs of the disk.
@@ -81,8 +83,17 @@ type Folder struct {
 	lost      chan struct{} // events were dropped
 
 	// Only the goroutine that scans uses these.
-	polling     bool           // some directories are not watched
-	descriptors map[string]int // held for each watched directory
+	polling     bool            // some directories are not watched
+	descriptors map[string]int  // held for each watched directory
+	walked      map[string]bool // the directories that a walk has met
+
+	writes    writes
+	created   created
+	unfetched unfetched
+	made      *madeDirs
+	copies    *copies
+	guards    *guards
+	claims    *claimer
 
 	unfinished *unfinished
 	takenAway  *lru.Cache[string, takenAway] // by git path
@@ -97,24 +108,23 @@ type Folder struct {
 	stop context.CancelFunc
 	done sync.WaitGroup
 
-	mu        sync.Mutex  // guards all below
-	dir       fs.FileInfo // of the folder; nil while it is not there, or held
-	hold      *holdError
-	trouble   string // why dir is nil, as it was logged
-	total     int    // of the files when the first of gone vanished
-	gone      map[string]time.Time
-	departed  map[string]map[string]bool // git paths whose files may have moved, by last segment
-	recased   map[string]bool            // files that were renamed in case only
-	asking    bool                       // many files vanished
-	allowed   map[string]bool            // pages that may be deleted
-	unfit     map[string]string
-	withheld  map[string]bool            // those of them that hold secrets
-	advice    map[string]string          // for some of them
-	unfetched map[string]storage.ChunkID // by git path; see awaitChunk
-	last      time.Time
-	started   bool
-	failures  map[string]error // by git path; "" stands for the folder
-	retries   map[string]int   // by git path: the comparisons in a row that have ended in errChanged
+	mu       sync.Mutex  // guards all below
+	dir      fs.FileInfo // of the folder; nil while it is not there, or held
+	hold     *holdError
+	trouble  string // why dir is nil, as it was logged
+	total    int    // of the files when the first of gone vanished
+	gone     map[string]time.Time
+	departed map[string]map[string]bool // git paths whose files may have moved, by last segment
+	recased  map[string]bool            // files that were renamed in case only
+	asking   bool                       // many files vanished
+	allowed  map[string]bool            // pages that may be deleted
+	unfit    map[string]string
+	withheld map[string]bool   // those of them that hold secrets
+	advice   map[string]string // for some of them
+	last     time.Time
+	started  bool
+	failures map[string]error // by git path; "" stands for the folder
+	retries  map[string]int   // by git path: the comparisons in a row that have ended in errChanged
 }
 
 // Status describes a folder. Everybody may see its JSON, so that has no paths.
@@ -138,7 +148,7 @@ func openOn(cfg Config, p platform) (*Folder, error) {
 	f.jobs.begin = func() { f.round.Store(f.cfg.Store.LastArrival()) }
 	f.done.Go(func() { f.drain(f.watcher.Events, f.watcher.Errors) })
 	f.done.Go(f.saveBaselines)
-	f.done.Go(f.watchUnfetched)
+	f.done.Go(func() { f.claims.run(f.ctx) })
 	f.done.Go(f.keepFinishing)
 	f.done.Go(f.start)
 	return f, nil
@@ -155,6 +165,7 @@ func (f *Folder) start() {
 	position := f.cfg.Store.LastArrival()
 	rules := f.cfg.Rules.Changed()
 	defer f.cfg.Pages.Erasures().Watch(f.addErased)()
+	defer f.cfg.Store.WatchChunks(f.chunkArrived)()
 	f.scan(true)
 	f.done.Go(func() { f.follow(position) })
 	f.watch(rules)
@@ -167,14 +178,18 @@ func open(cfg Config) (*Folder, error) {
 		return nil, err
 	}
 	cfg.Dir = dir
-	id := sha256.Sum256([]byte(dir + "=" + string(cfg.Prefix)))
-	known, err := openBaselines(cfg.Store, "folder/"+hex.EncodeToString(id[:8])+"/")
-	if err != nil {
+	sum := sha256.Sum256([]byte(dir + "=" + string(cfg.Prefix)))
+	id := hex.EncodeToString(sum[:8])
+	known, knownErr := openBaselines(cfg.Store, "folder/"+id+"/")
+	remembered, memoryErr := openMemory(cfg.Store, "folder-state/"+id)
+	made, madeErr := openMadeDirs(cfg.Store, "folder-dirs/"+id+"/")
+	copies, copiesErr := openCopies(cfg.Store, "folder-copies/"+id+"/")
+	guards, guardsErr := openGuards(cfg.Store, "folder-guards/"+id+"/")
+	if err := errors.Join(knownErr, memoryErr, madeErr, copiesErr, guardsErr); err != nil {
 		return nil, err
 	}
-	remembered, err := openMemory(cfg.Store, "folder-state/"+hex.EncodeToString(id[:8]))
-	if err != nil {
-		return nil, err
+	if cfg.Claims == nil {
+		cfg.Claims = noClaims{}
 	}
 	if cfg.Rules == nil {
 		cfg.Rules = noRules{}
@@ -188,9 +203,10 @@ func open(cfg Config) (*Folder, error) {
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
-		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{}, unfetched: map[string]storage.ChunkID{},
+		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{},
+		walked: map[string]bool{}, made: made, copies: copies, guards: guards,
 	}
-	f.pairing.folder, f.unfinished = f, newUnfinished()
+	f.pairing.folder, f.unfinished, f.claims = f, newUnfinished(), newClaimer(f)
 	f.takenAway = lru.New[string, takenAway](maxTakenAway, nil)
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
@@ -202,13 +218,20 @@ func (f *Folder) Close() error {
 	err := f.watcher.Close()
 	f.jobs.Close()
 	f.done.Wait()
-	return errors.Join(err, f.finishLast(), f.baselines.save())
+	return errors.Join(err, f.claims.end(), f.finishLast(), f.baselines.save())
 }
 
 // Status returns the state of the folder.
 func (f *Folder) Status() Status {
 	s := Status{Name: filepath.Base(f.cfg.Dir), Dir: f.cfg.Dir, Prefix: string(f.cfg.Prefix), Files: f.baselines.count(), Waiting: f.jobs.Len()}
 	s.Waiting = max(s.Waiting-f.large.refused(), 0)
+	soon, absent := f.unfetched.count()
+	if f.lacksRoom() {
+		soon, absent = 0, soon+absent
+	}
+	s.Waiting += soon
+	s.InConflict, s.Unshared = api.Map(f.copies.inConflict(), shownName), f.claims.unshared()
+	s.Conflicts = len(s.InConflict)
 	if f.cfg.Finish != nil {
 		s.Waiting = max(s.Waiting, f.unfinished.len())
 	}
@@ -230,7 +253,7 @@ func (f *Folder) Status() Status {
 	if f.asking {
 		s.Gone = len(f.gone)
 	}
-	s.Changed, s.Unfit, s.OneSide = f.last, maps.Clone(f.unfit), len(f.unfit)+len(f.unfetched)
+	s.Changed, s.Unfit, s.OneSide = f.last, maps.Clone(f.unfit), len(f.unfit)+absent
 	s.Withheld, s.Advice = maps.Clone(f.withheld), maps.Clone(f.advice)
 	return s
 }

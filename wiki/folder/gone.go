@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -20,43 +19,81 @@ const (
 	// fewGone may always vanish, and never more than manyGone.
 	fewGone  = 10
 	manyGone = 100
+	// goneCost is how much longer the vanished files wait for each of them, before they are looked at again.
+	goneCost = time.Millisecond
 )
 
 // wasDeleted reports whether a user deleted a file that is gone. Otherwise its page is kept, and
 // no newer text is written: its disk may be missing.
 func (f *Folder) wasDeleted(git string) bool {
 	f.depart(git)
-	total := f.baselines.count()
-	arriving := slices.ContainsFunc(f.baselines.newPaths(), f.jobs.isDue)
-	if n := f.baselines.get(git); n != nil && filesize.IsLarge(n.Size) {
-		arriving = arriving || slices.ContainsFunc(f.baselines.newPaths(), f.large.isWaiting)
+	if f.isConfirmedGone(git) {
+		return true
+	}
+	late := time.Since(f.goneSince(git)) - f.goneTime(git)
+	if late < 0 {
+		f.jobs.Add(git, min(-late, restTime))
+		return false
+	}
+	if f.mayBeArriving(git, late) {
+		f.mu.Lock()
+		pause := max(5*quiet, time.Duration(len(f.gone))*goneCost)
+		f.mu.Unlock()
+		f.jobs.Add(git, pause)
+		return false
+	}
+	if !f.isMassDeletion(0) {
+		return true
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.allowed[git] {
-		return true
-	}
-	since, known := f.gone[git]
+	f.setAsking(len(f.gone) > 0)
+	return false
+}
+
+// goneSince returns when the file at a git path was first missed, which may be now.
+func (f *Folder) goneSince(git string) time.Time {
+	total := f.baselines.count()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if len(f.gone) == 0 {
 		f.total = total // files that are written later do not count
 	}
-	if !known {
-		since = time.Now()
-		f.gone[git] = since
+	if _, known := f.gone[git]; !known {
+		f.gone[git] = time.Now()
 	}
-	if wait := goneWait - time.Since(since); wait > 0 {
-		f.jobs.Add(git, wait)
-		return false
+	return f.gone[git]
+}
+
+// isConfirmedGone reports whether the file at a git path has vanished with many others, and a user has confirmed that.
+func (f *Folder) isConfirmedGone(git string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.allowed[git]
+}
+
+// mayBeArriving reports whether a new file waits that may be the vanished one at a git path. A deleted page cannot be
+// renamed, and a renamed directory is no mass deletion. late is the time since the file could have counted as deleted.
+func (f *Folder) mayBeArriving(git string, late time.Duration) bool {
+	if n := f.baselines.get(git); n != nil && filesize.IsLarge(n.Size) && f.baselines.hasNew(f.large.isWaiting) {
+		return true
+	}
+	if late < largeQuiet { // a file that keeps growing must not hold up deletions for ever
+		return f.baselines.hasNew(f.jobs.has)
+	}
+	return f.baselines.hasNew(f.jobs.isDue)
+}
+
+// isMassDeletion reports whether too many files have vanished at once, if so many conflicted copies count too.
+func (f *Folder) isMassDeletion(copies int) bool {
+	total := f.baselines.count()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.gone) > 0 {
+		total = f.total
 	}
 	n := len(f.gone)
-	if !f.asking && n <= min(max(f.total/10, fewGone), manyGone) && (n < f.total || n == 1) {
-		if arriving { // a new file may be this one, and a deleted page cannot be renamed
-			f.jobs.Add(git, 5*quiet)
-		}
-		return !arriving
-	}
-	f.setAsking(true)
-	return false
+	return f.asking || n+copies > min(max(total/10, fewGone), manyGone) || n >= total && n > 1
 }
 
 // setAsking opens or closes the question, also for later starts. The caller holds mu.

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -28,7 +29,7 @@ const (
 )
 
 // errLargeWaits is errWait for a large file, whose comparison costs more.
-var errLargeWaits = errors.New("folder: a large file waits")
+var errLargeWaits = &waitError{largePause}
 
 // checkSize returns why an attachment of size bytes may not enter the wiki from this folder, or nil.
 func (f *Folder) checkSize(size int64) error {
@@ -51,6 +52,11 @@ func (f *Folder) checkSize(size int64) error {
 // checkBeforeReading returns why the attachment of c is not read now, or nil. changed says whether its size or time
 // differs from the baseline.
 func (f *Folder) checkBeforeReading(c *compared, changed bool) error {
+	if changed {
+		if err := f.checkRest(c); err != nil {
+			return err
+		}
+	}
 	isLarge := filesize.IsLarge(c.disk.size)
 	hasGrown := c.baseline.known() && c.disk.size > max(c.baseline.Size, growingFrom)
 	age := time.Since(time.Unix(0, c.disk.time))
@@ -76,21 +82,15 @@ func (f *Folder) isUnfit(git string) bool {
 	return found
 }
 
-// checkWritable returns why the attachment that readers see in c cannot be written to the folder yet, or nil.
-func (f *Folder) checkWritable(c *compared) error {
-	m := c.shown.file.Manifest
-	for _, id := range slices.Backward(m.Chunks) { // the last one arrives last
-		if !f.cfg.Store.HasChunk(id) {
-			return f.awaitChunk(c.shown.git, id, m.Size)
-		}
-	}
-	if !filesize.IsLarge(m.Size) {
-		return nil
+// checkWritable returns why a version of the attachment at a git path cannot be written to the folder yet, or nil.
+func (f *Folder) checkWritable(git string, m *storage.Manifest) error {
+	if err := f.checkFetched(git, m); err != nil || !filesize.IsLarge(m.Size) {
+		return err
 	}
 	if !diskspace.Fits(datadir.NewSpace(nil, f.cfg.Dir).Usage(), m.Size) { // the node may be on the same disk
 		return lacksRoom("folder", m.Size)
 	}
-	return f.large.begin(c.shown.git)
+	return f.large.begin(git)
 }
 
 // lacksRoom returns the error for a file of size bytes that the disk of owner cannot take.

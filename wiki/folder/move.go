@@ -21,6 +21,12 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	if err := f.checkStray(c, old.baseline); err != nil || old.baseline == nil {
 		return nil, err
 	}
+	if err := f.checkMoveEnded(c, old); err != nil {
+		return nil, err
+	}
+	if err := f.guards.follow(c.root, old.git, c.baseline.File); err != nil {
+		return nil, err
+	}
 	if err := f.checkNewPlace(ctx, c, old); err != nil {
 		return nil, err
 	}
@@ -43,9 +49,15 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	f.baselines.set(from, nil)
 	f.notGone(from)
 	// The next comparison reads the file again, and saves what changed on the way.
-	moved := &baseline{File: c.baseline.File, Heads: old.Heads, Sum: old.Sum, Older: old.Older, checked: true}
+	moved := &baseline{File: c.baseline.File, Heads: old.Heads, Sum: old.Sum, Older: old.Older, Outdated: old.Outdated, checked: true}
 	if slices.Equal(heads, old.Heads) && !f.showsErased(old.baseline) { // otherwise the page is newer than the file
 		moved.Heads = []storage.Hash{commit.Hash}
+		if !c.shown.isPage() && len(step) == 2 { // only equal bytes make it a move
+			moved.Size, moved.Time = c.disk.size, c.disk.time
+		}
+	}
+	if c.disk.sum != old.Sum {
+		moved.Time = 0
 	}
 	return moved, nil
 }
@@ -57,7 +69,8 @@ func (f *Folder) describeMove(ctx context.Context, c *compared, step page.Step) 
 	for _, folder := range rename.RenamedFolders(rename.Pair{From: from, To: to}) {
 		isRenamed, err := f.isRenamedDir(c, folder)
 		if isRenamed || err != nil {
-			step.NameMove(editkind.MoveSummary(folder.From, folder.To))
+			step[1].Message = editkind.MoveSummary(folder.From, folder.To) // of a file too, so that other folders remove the directory
+			step.NameMove(step[1].Message)
 			return err
 		}
 	}
@@ -75,6 +88,9 @@ func (f *Folder) isRenamedDir(c *compared, folder rename.Pair) (bool, error) {
 	isGone, err := f.lacksDir(c.root, folder.From)
 	if !isGone || err != nil {
 		return false, err
+	}
+	if !c.shown.isPage() { // only the commits of pages say where a folder has gone
+		return true, nil
 	}
 	pages, _, err := f.cfg.Pages.Pages(folder.To+"/", "", maxAsked)
 	isOlder := func(p page.Listed) bool { return p.Heads[0].Arrival <= f.round.Load() }
@@ -99,7 +115,7 @@ func (f *Folder) checkNewPlace(ctx context.Context, c *compared, old filed) erro
 // can't move; then the file becomes a new page.
 func (f *Folder) planMove(ctx context.Context, origin filed, to string) (page.Step, []storage.Hash, error) {
 	from := origin.git
-	if (&shown{git: from}).isPage() {
+	if isPagePath(from) {
 		before, _ := page.NameOfPath(from)
 		after, _ := page.NameOfPath(to)
 		old, err := f.cfg.Pages.Page(ctx, before)
@@ -122,8 +138,11 @@ func (f *Folder) planMove(ctx context.Context, origin filed, to string) (page.St
 		return nil, nil, err
 	}
 	next, err := f.cfg.Pages.File(after)
-	if err != nil || !old.Live || old.Conflict || next.Live {
+	if err != nil || !old.Live || next.Live {
 		return nil, nil, err
+	}
+	if old.Conflict {
+		return page.MoveFileVersionsStep(old, next, origin.Sum), origin.Heads, nil
 	}
 	return page.MoveFileStep(old, next), old.Heads, nil
 }

@@ -4,22 +4,44 @@ import (
 	"path"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
+	"unicode"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// temporary matches the names of files that editors, browsers and systems leave behind.
-var temporary = regexp.MustCompile(`(?i)(^|/)(~\$[^/]*|~syncthing~[^/]*|\.[#_][^/]*|#[^/]*#|[^/]*~|[^/]*\.(sw[a-p]|tmp|part|crdownload)|thumbs\.db|desktop\.ini)$`)
+// systemDirs are the names, in small letters, of the directories in which systems and file servers keep deleted files,
+// snapshots and thumbnails. What lies there may come from any folder, so no access rule would fit it.
+var systemDirs = []string{
+	"#recycle", "#snapshot", "@eadir", "@tmp", // Synology
+	"@recycle", "@recently-snapshot", // QNAP
+	"~snapshot",                                             // NetApp
+	"$recycle.bin", "recycler", "system volume information", // Windows
+	"network trash folder", "temporary items", "lost+found",
+}
 
-// IsTemporary reports whether a file looks like a copy that an editor or a system keeps for
-// a while.
+// temporary matches the names of the files that editors, office programs, browsers and systems keep for a while.
+var temporary = regexp.MustCompile(`(?is)^(~\$.*|~syncthing~.*|\.[#_].*|\.~lock\..*#|#.*#|.*~|thumbs\.db|desktop\.ini)$`)
+
+// temporaryEnding matches their endings. macOS saves a document by way of a file or directory that ends in .sb-….
+var temporaryEnding = regexp.MustCompile(`(?i)^\.(sw[a-p]|tmp|part|crdownload|laccdb|dwl2?|idlk|sb-[0-9a-f]{8}-\w{6})$`)
+
+// IsTemporary reports whether a path looks like that of a copy that a program or a system keeps for a while, or lies in
+// a recycle bin or snapshot.
 func IsTemporary(file string) bool {
-	name := file[strings.LastIndexByte(file, '/')+1:]
-	if strings.HasSuffix(name, ".md") && strings.IndexByte("~.", name[0]) < 0 { // the pattern costs as much as a stat
+	for part := range strings.SplitSeq(file, "/") {
+		isSystemDir := func(name string) bool { return len(name) == len(part) && strings.EqualFold(name, part) }
+		if ending := path.Ext(part); slices.ContainsFunc(systemDirs, isSystemDir) || strings.HasPrefix(ending, ".sb-") && temporaryEnding.MatchString(ending) {
+			return true
+		}
+	}
+	name := path.Base(file)
+	if strings.HasSuffix(name, ".md") && strings.IndexByte("~.", name[0]) < 0 { // the patterns cost as much as a stat
 		return false
 	}
-	return temporary.MatchString(name)
+	return temporary.MatchString(name) || temporaryEnding.MatchString(path.Ext(name))
 }
 
 // isHidden reports whether a part of the path begins with a dot.
@@ -29,6 +51,9 @@ func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings
 func ignored(file string) bool {
 	return isHidden(file) || IsTemporary(file) || PlaceholderOf(file) != ""
 }
+
+// ignoredDir reports whether no file of a directory enters the wiki.
+func ignoredDir(dir string) bool { return dir != "." && ignored(dir) }
 
 // names maps the files of a folder to the git paths of pages and files of the wiki.
 type names struct {
@@ -93,3 +118,21 @@ func parents(file string) (all []string) {
 	}
 	return all
 }
+
+// cutName returns at most the first size bytes of a name, in whole characters.
+func cutName(name string, size int) string {
+	return strings.ToValidUTF8(name[:min(len(name), size)], "")
+}
+
+// plainName replaces the characters of a name that some disk refuses, or that would end a remark in brackets.
+func plainName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || strings.ContainsRune(`/\:*?"<>|()`, r) {
+			return '_'
+		}
+		return r
+	}, name)
+}
+
+// isPagePath reports whether a git path is that of a page, and not of an attachment.
+func isPagePath(git string) bool { return strings.HasSuffix(git, storage.PageSuffix) }

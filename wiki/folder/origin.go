@@ -120,7 +120,7 @@ func (f *Folder) departedPages() (paths []string) {
 
 // vanished returns the baseline of a path if its file is gone and of the same kind as the new one.
 func (s originSearch) vanished(git string) filed {
-	if n := s.folder.baselines.get(git); n != nil && n.known() && (&shown{git: git}).isPage() == s.shown.isPage() {
+	if n := s.folder.baselines.get(git); n != nil && n.known() && isPagePath(git) == s.shown.isPage() {
 		if d, err := s.folder.locate(s.root, n.File); err == nil && !d.there {
 			return filed{n, git}
 		}

@@ -32,7 +32,7 @@ func evicted(root *os.Root, file string) bool {
 	for _, at := range append(parents(file), file) {
 		dir, name := path.Split(at)
 		for _, p := range placeholders {
-			if info, err := root.Lstat(dir + p.prefix + name + p.suffix); err == nil && !info.IsDir() {
+			if info, err := peek(root, dir+p.prefix+name+p.suffix); err == nil && !info.IsDir() {
 				return true
 			}
 		}

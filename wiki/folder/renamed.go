@@ -12,22 +12,23 @@ import (
 )
 
 // After a rename in the wiki, the new file gets the owner, access list and tags of the old one. So it is written
-// before that is removed.
+// before that is removed. An unchanged attachment is just renamed.
 
 // maxRenames is through how many renames in a row a file keeps its attributes.
 const maxRenames = 16
 
-// predecessor returns the file whose attributes that of c gets, or "": itself, or the one of an earlier name.
-func (p *pairing) predecessor(c *compared) (string, error) {
+// predecessor returns the file whose attributes that of c gets: itself, or the one of an earlier name. Its baseline is nil if
+// there is none.
+func (p *pairing) predecessor(c *compared) (filed, error) {
 	if c.disk.there {
-		return c.baseline.File, nil
+		return filed{c.baseline, c.shown.git}, nil
 	}
 	f, git := p.folder, c.shown.git
 	for range maxRenames {
 		revisions, err := f.cfg.Store.History(git, 0, maxRevisions)
 		i := slices.IndexFunc(revisions, func(r storage.Revision) bool { return r.From != nil })
 		if err != nil || i < 0 {
-			return "", err
+			return filed{}, err
 		}
 		from := revisions[i].From
 		git = from.Path
@@ -39,10 +40,50 @@ func (p *pairing) predecessor(c *compared) (string, error) {
 			continue // another page has taken the name
 		}
 		if d, err := look(c.root, old.File); err == nil && d.there {
-			return old.File, nil
+			return filed{old, git}, nil
 		}
 	}
-	return "", nil
+	return filed{}, nil
+}
+
+// isMovable reports whether the file old can simply be renamed to that of the attachment of c, whose bytes have the hash sum.
+func (f *Folder) isMovable(c *compared, old filed, sum checksum) bool {
+	if c.shown.isPage() || c.disk.there || !old.isRead() || !old.checked || old.Sum != sum || old.Doubted || f.showsErased(old.baseline) {
+		return false
+	}
+	if _, isOpen := findLock(c.root, old.File); isOpen || f.cfg.Pages.Exists(shownName(old.git)) {
+		return false
+	}
+	d, err := look(c.root, old.File)
+	return err == nil && d.size == old.Size && d.time == old.Time
+}
+
+// moveFile renames the file old to that of c, and returns it as it was last read. So a write in between counts as an edit
+// under the new name. The result is nil if the file must be copied, as to another disk.
+func (f *Folder) moveFile(c *compared, old filed) (*diskFile, error) {
+	moved := &diskFile{there: true, sum: old.Sum, size: old.Size, time: old.Time}
+	f.created.expect(c.baseline.File, moved)
+	if err := moveNew(c.root, old.File, c.baseline.File); errors.Is(err, errChanged) {
+		return nil, err
+	} else if err != nil {
+		return nil, nil
+	}
+	f.baselines.set(old.git, nil)
+	if err := f.pruneAbove(c.root, old.git, old.File); err != nil {
+		f.cfg.Logger.Warn("remove the empty directory of a renamed file", "file", old.File, "err", err)
+	}
+	return moved, nil
+}
+
+// removeFile removes the file of c, and the directories that were there only for it.
+func (f *Folder) removeFile(c *compared) error {
+	if err := f.guards.follow(c.root, c.shown.git, c.baseline.File); err != nil { // its notice would keep the directory
+		return err
+	}
+	if err := removeSeen(c.root, c.baseline.File, c.disk); err != nil {
+		return err
+	}
+	return f.pruneAbove(c.root, c.shown.git, c.baseline.File)
 }
 
 // retire takes the file from a name that was deleted or renamed.
@@ -51,7 +92,7 @@ func (p *pairing) retire(ctx context.Context, c *compared) error {
 	next := p.successor(c.shown)
 	file, inside := f.names.file(next)
 	if !inside || f.showsErased(c.baseline) {
-		return removeSeen(c.root, c.baseline.File, c.disk)
+		return f.removeFile(c)
 	}
 	defer f.jobs.Add(next, 0)
 	written := f.baselines.get(next)
@@ -59,14 +100,14 @@ func (p *pairing) retire(ctx context.Context, c *compared) error {
 		return p.handOver(ctx, c, next, path.Base(file))
 	}
 	f.mu.Lock()
-	_, unfetched := f.unfetched[next]
-	stuck := unfetched || f.unfit[next] != "" || f.failures[next] != nil
+	stuck := f.unfit[next] != "" || f.failures[next] != nil
 	f.mu.Unlock()
+	stuck = stuck || f.mayStayUnfetched(next)
 	// One that waits for a place may be waiting for this one.
 	if !stuck && (written == nil || !written.known()) && !f.baselines.isAwaited(c.baseline.File) {
 		return errWait
 	}
-	return removeSeen(c.root, c.baseline.File, c.disk)
+	return f.removeFile(c)
 }
 
 // successor returns the git path to which a page or attachment was renamed, or "".
@@ -99,6 +140,9 @@ func (p *pairing) handOver(ctx context.Context, c *compared, git, base string) e
 		next.Heads = now.from
 	}
 	next.Erased = c.erasures.Count(next.Heads)
+	if err := f.guards.follow(c.root, c.shown.git, old.File); err != nil {
+		return err
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if next.File != old.File { // in two steps, because some drivers ignore a change of case

@@ -42,15 +42,22 @@ func parseTemp(name string) (base, sums string) {
 	return base, sums
 }
 
-// replace writes a file whose bytes have the hash sum. It replaces the file that was seen, or
+// replacement is a file that is to be written.
+type replacement struct {
+	file        string
+	sum         checksum
+	write       func(io.Writer) error
+	predecessor string          // the file whose attributes it gets, or ""
+	date        time.Time       // zero: the present time
+	announce    func(*diskFile) // if not nil, gets the complete file before that has its name
+}
+
+// replace writes a file into a directory that exists. It replaces the file that was seen, or
 // creates it. If a user changed the file since, that text stays, and the error is
-// errChanged. The file gets the attributes of predecessor, unless that is "".
-func replace(log *slog.Logger, root *os.Root, file, predecessor string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
-	dir := path.Dir(file)
-	if err := root.MkdirAll(dir, 0o777); err != nil {
-		return nil, err
-	}
-	incomplete := path.Join(dir, tempPrefix+rand.Text())
+// errChanged.
+func replace(log *slog.Logger, root *os.Root, seen *diskFile, r replacement) (*diskFile, error) {
+	file, predecessor, sum := r.file, r.predecessor, r.sum
+	incomplete := path.Join(path.Dir(file), tempPrefix+rand.Text())
 	mode := fs.FileMode(0o666)
 	if predecessor != "" {
 		mode = 0o600 // until it has the readers of the old file
@@ -61,7 +68,13 @@ func replace(log *slog.Logger, root *os.Root, file, predecessor string, seen *di
 				return err
 			}
 		}
-		return write(out)
+		if err := r.write(out); err != nil || r.date.IsZero() {
+			return err
+		}
+		if err := root.Chtimes(incomplete, time.Time{}, r.date); err != nil {
+			log.Debug("a written file cannot get its date", "file", file, "err", err)
+		}
+		return nil
 	})
 	if errors.Is(err, fs.ErrNotExist) { // the file has just gone, or the directory with its last one
 		err = errChanged
@@ -70,6 +83,9 @@ func replace(log *slog.Logger, root *os.Root, file, predecessor string, seen *di
 		return nil, errors.Join(err, remove(root, incomplete))
 	}
 	written.sum = sum
+	if r.announce != nil {
+		r.announce(written)
+	}
 	if !seen.there {
 		if err := moveNew(root, incomplete, file); err != nil {
 			return nil, errors.Join(err, remove(root, incomplete))
@@ -155,15 +171,7 @@ func removeSeen(root *os.Root, file string, seen *diskFile) error {
 		}
 		return errors.Join(errChanged, err)
 	}
-	if err := remove(root, temp); err != nil {
-		return err
-	}
-	for _, dir := range parents(file) {
-		if root.Remove(dir) != nil {
-			break // it is not empty
-		}
-	}
-	return nil
+	return remove(root, temp)
 }
 
 func hasSum(root *os.Root, file string, sum checksum) (bool, error) {

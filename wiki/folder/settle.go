@@ -35,9 +35,10 @@ type shown struct {
 	git            string
 	heads          []storage.Hash
 	live, conflict bool
-	text           []byte            // of a page
-	file           *page.FileVersion // of a file
-	from           []storage.Hash    // the heads that hold this content; in a conflict, one
+	text           []byte              // of a page
+	file           *page.FileVersion   // of a file
+	versions       []*page.FileVersion // of a file in conflict
+	from           []storage.Hash      // the heads that hold this content; in a conflict, one
 }
 
 // compared is a file beside its page.
@@ -57,56 +58,83 @@ type compared struct {
 func (f *Folder) settle(git string) {
 	f.comparing.RLock()
 	defer f.comparing.RUnlock()
+	if left := f.writes.restLeft(git); left > 0 && !f.holdsErased(git) {
+		f.jobs.Add(git, left)
+		return
+	}
 	root, err := f.openRoot()
 	if err != nil {
 		return // the next scan adds it again
 	}
 	defer root.Close()
 	defer f.pairing.retryClaims()
-	defer func() { f.large.end(git, err) }()
-	f.notUnfetched(git)
-	for step := 0; err == nil && f.ctx.Err() == nil; step++ {
+	f.unfetched.remove(git)
+	err = f.removeErasedCopies(root, git)
+	for step, isDone := 0, false; err == nil && !isDone && f.ctx.Err() == nil; step++ {
 		if step == maxSteps {
 			f.jobs.Add(git, quiet)
-			return
+			break
 		}
-		var c *compared
-		if c, err = f.compare(f.ctx, root, git); err == nil {
-			if err := f.checkMarker(root); err != nil {
-				f.suspend(err)
-				return
-			}
-			vanished := c.do != accept && c.baseline != nil && c.baseline.known() && !c.disk.there
-			if f.isHeld(c) {
-				f.notGone(git)
-				return
-			}
-			if c.do == nothing || vanished && !f.wasDeleted(git) {
-				f.setUnfit(git, nil)
-				return
-			}
-			err = f.apply(f.ctx, c)
-		}
+		isDone, err = f.step(root, git)
 	}
+	f.large.end(git, f.report(root, git, err))
+}
+
+// step compares a file with its page, and takes one action. isDone says that nothing is left to do for now.
+func (f *Folder) step(root *os.Root, git string) (isDone bool, err error) {
+	c, err := f.compare(f.ctx, root, git)
+	if err != nil {
+		return false, err
+	}
+	if err := f.checkMarker(root); err != nil {
+		f.suspend(err)
+		return true, nil
+	}
+	if f.isHeld(c) {
+		f.notGone(git)
+		return true, nil
+	}
+	isKnown := c.baseline != nil && c.baseline.known()
+	switch {
+	case c.do == nothing:
+		f.setUnfit(git, nil)
+		hasSaved, err := f.tendCopies(f.ctx, c)
+		return !hasSaved, err
+	case c.do != accept && isKnown && !c.disk.there && !f.wasDeleted(git):
+		f.setUnfit(git, nil)
+		return true, nil
+	}
+	if err := f.apply(f.ctx, c); err != nil {
+		return false, err
+	}
+	// After the first copy of an attachment, the feed and the watcher report all that another look could find.
+	isFirstCopy := !c.shown.isPage() && !isKnown && (c.do == writeOut && !c.shown.conflict || c.do == takeIn && !c.shown.live)
+	if isDone = isFirstCopy && f.baselines.get(git).isRead() && len(f.copies.of(git)) == 0; isDone {
+		f.setUnfit(git, nil)
+	}
+	return isDone, nil
+}
+
+// report lists the error with which a comparison has ended, or has the comparison repeated. It returns the error that counts.
+func (f *Folder) report(root *os.Root, git string, err error) error {
 	if left := (*leftError)(nil); errors.As(err, &left) {
 		if err = f.takeLeftover(root, left.temp); err == nil {
 			err = errChanged
 		}
 	}
-	refused := (*unfitError)(nil)
+	refused, wait := (*unfitError)(nil), (*waitError)(nil)
 	switch {
-	case f.ctx.Err() != nil:
+	case err == nil, f.ctx.Err() != nil:
 	case errno.IsInUse(err):
 		f.setUnfit(git, errInUse)
 		f.jobs.Add(git, failurePause)
 	case errors.Is(err, errChanged):
 		f.countRetry(git)
+		f.baselines.reread(git)
 		f.jobs.Add(git, 5*quiet)
-	case errors.Is(err, errUnfetched): // watchUnfetched adds it again
-	case errors.Is(err, errWait):
-		f.jobs.Add(git, 5*quiet)
-	case errors.Is(err, errLargeWaits):
-		f.jobs.Add(git, largePause)
+	case errors.Is(err, errUnfetched): // chunkArrived adds it again
+	case errors.As(err, &wait):
+		f.jobs.Add(git, wait.pause)
 	case errors.As(err, &refused) && refused.mayPass:
 		f.setUnfit(git, err)
 		f.jobs.Add(git, failurePause)
@@ -117,10 +145,16 @@ func (f *Folder) settle(git string) {
 		f.setFailure(git, err)
 		f.jobs.Add(git, failurePause)
 	}
+	return err
 }
 
-// errWait: nothing can be done yet, for example because a chunk of a file is missing.
-var errWait = errors.New("folder: wait")
+// waitError postpones the comparison of a file.
+type waitError struct{ pause time.Duration }
+
+func (e *waitError) Error() string { return "folder: wait for " + e.pause.String() }
+
+// errWait: nothing can be done yet, for example because another file is in the way.
+var errWait = &waitError{5 * quiet}
 
 // cannotHold reports whether the file system refuses a name or a file for good.
 func cannotHold(err error) bool {
@@ -139,6 +173,7 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 	if c.shown, err = f.show(ctx, git); err != nil {
 		return nil, err
 	}
+	f.copies.noteConflict(git, c.shown.conflict)
 	if c.baseline == nil {
 		file, inside := f.names.file(git)
 		if !inside || !c.shown.live {
@@ -150,6 +185,11 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		}
 		if other, err := f.names.path(file); err == nil && other != git {
 			return nil, unfit("the file of this name belongs to %s; rename it in the wiki", other)
+		}
+		if v := c.shown.file; v != nil && v.Missing > 0 && !f.preview {
+			if err := f.checkFetched(git, v.Manifest); err != nil {
+				return nil, err
+			}
 		}
 		if err := f.pairing.assignFile(c, file); err != nil {
 			return nil, err
@@ -164,11 +204,20 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		return nil, err
 	}
 	n, d := c.baseline, c.disk
+	if d.there || !n.known() {
+		f.notGone(git)
+	}
+	if d.there && !n.known() && !c.shown.live && f.copies.isUntouched(n.File, d.size, d.time) {
+		return c, nil
+	}
 	s := situation{known: n.known(), there: d.there, live: c.shown.live, conflict: c.shown.conflict, newer: !slices.Equal(n.Heads, c.shown.heads)}
 	s.erased = c.erasures.Count(n.Heads) != n.Erased
 	s.newer = s.newer || s.erased || n.Doubted
 	s.changed = d.there && (!s.known || d.size != n.Size || d.time != n.Time)
-	if d.there && (s.changed || s.newer) {
+	if d.there && !s.changed && s.newer && n.checked && !c.shown.isPage() { // it is read again before it is replaced
+		d.sum = n.Sum
+		s.equal, _ = c.equal() // only a page can fail
+	} else if d.there && (s.changed || s.newer) {
 		if !c.shown.isPage() && !f.preview {
 			if err := f.checkBeforeReading(c, s.changed); err != nil {
 				return nil, err
@@ -189,17 +238,25 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 				s.known, s.changed, s.newer = true, false, true
 			}
 		}
-		if !s.changed && s.known && !s.newer {
-			f.baselines.update(git, c.before, &baseline{
-				File: n.File, Heads: n.Heads, Sum: n.Sum, Size: c.disk.size, Time: c.disk.time, Older: n.Older, Erased: n.Erased, checked: true,
-			})
+		if !s.changed && n.known() && c.baseline == n && !n.Doubted {
+			f.noteUnchanged(c)
 		}
 	}
-	if d.there || !s.known {
-		f.notGone(git)
-	}
+	s.isSuperseded = c.isSuperseded()
+	s.isVersion = len(c.shown.versions) > 0 && !s.isSuperseded && !s.erased && !n.Doubted
 	c.do = s.decide()
 	return c, nil
+}
+
+// noteUnchanged stores that the file of c has been read, and still has the bytes of its baseline.
+func (f *Folder) noteUnchanged(c *compared) {
+	next := *c.baseline
+	next.Size, next.Time, next.HeldAt, next.checked = c.disk.size, c.disk.time, "", true
+	f.noteOpening(c.root, &next)
+	if f.baselines.update(c.shown.git, c.before, &next) {
+		c.before = &next
+	}
+	c.baseline = &next
 }
 
 // apply carries out the decision, and stores the new baseline.
@@ -220,10 +277,14 @@ func (f *Folder) apply(ctx context.Context, c *compared) (err error) {
 	case writeOut:
 		next, err = f.writeOut(ctx, c)
 	case removeFile:
-		f.noteTakenAway(c)
-		err = f.pairing.retire(ctx, c)
+		if _, err = f.checkLock(c); err == nil {
+			f.noteTakenAway(c)
+			err = f.pairing.retire(ctx, c)
+		}
 	case deletePage:
-		err = f.deletePage(ctx, c)
+		err = f.deletePage(ctx, c, c.baseline.Heads)
+	case giveWay:
+		err = f.giveWay(ctx, c)
 	}
 	if err != nil {
 		return err

@@ -57,7 +57,11 @@ func (f *Folder) textAt(ctx context.Context, heads []storage.Hash) (string, erro
 		if err != nil {
 			return "", err
 		}
-		return attachmentText(v.Manifest, func(w io.Writer) error { return f.copyChunks(ctx, w, v) }), nil
+		text, isText := attachmentText(v.Manifest, func(w io.Writer) error { return f.copyChunks(ctx, w, v) })
+		if !isText { // its hash never shows that an edit was seen
+			text = hex.EncodeToString(v.Manifest.SHA256[:])
+		}
+		return text, nil
 	}
 	v, err := page.ViewOf(ctx, f.cfg.Store, heads)
 	if err != nil {
@@ -66,12 +70,27 @@ func (f *Folder) textAt(ctx context.Context, heads []storage.Hash) (string, erro
 	return string(v.Text), nil
 }
 
-// attachmentText returns the text of an attachment. One that is binary, large or unreadable is
-// represented by its hash, which never shows that an edit was seen.
-func attachmentText(m *storage.Manifest, write func(io.Writer) error) string {
+// attachmentText returns the text of an attachment. isText is false for one that is binary, large or unreadable.
+func attachmentText(m *storage.Manifest, write func(io.Writer) error) (text string, isText bool) {
 	var b bytes.Buffer
 	if m.Size <= page.MaxText && write(&b) == nil && page.CheckText(b.Bytes()) == nil {
-		return b.String()
+		return b.String(), true
 	}
-	return hex.EncodeToString(m.SHA256[:])
+	return "", false
+}
+
+// isStaleUpload reports whether an attachment, which is read from content, may have been saved from an outdated buffer.
+func (f *Folder) isStaleUpload(ctx context.Context, n *baseline, m *storage.Manifest, content io.ReaderAt) (bool, error) {
+	if !n.mayBeBuffered() {
+		return false, nil
+	}
+	text, isText := attachmentText(m, func(w io.Writer) error {
+		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
+		return err
+	})
+	if !isText {
+		return f.checkBinaryBuffer(n)
+	}
+	stale, err := f.checkBuffer(ctx, n, text)
+	return stale || n.Outdated, err
 }

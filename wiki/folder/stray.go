@@ -9,7 +9,7 @@ import (
 )
 
 // checkStray refuses the file of c, which is new to the wiki, if it looks like a copy that a program has made of a page's
-// file. The page's rule would not cover it.
+// file, or a node of an attachment. The rule of the original would not cover it.
 //
 // movedFrom is the synced file that has vanished in its favour, or nil. A copy that is synced already may move, as with
 // its directory. A page must not follow its file to such a name, since programs make their copies by renaming.
@@ -21,7 +21,7 @@ func (f *Folder) checkStray(c *compared, movedFrom *baseline) error {
 	}
 	return &unfitError{
 		why:       "it looks like " + what,
-		advice:    "take from it what its page lacks, and delete it. To sync it, rename it, or add it in the wiki",
+		advice:    "take from it what the original lacks, and delete it. To sync it, rename it, or add it in the wiki",
 		isRoutine: true,
 	}
 }

@@ -24,6 +24,9 @@ func (f *Folder) takeOver(root *os.Root, found *marker, foreign bool) error {
 	if err := (pageSearch{f, root, found != nil && !foreign}).pairAll(); err != nil {
 		return err
 	}
+	if _, err := f.copies.forgetAbsent(root); err != nil {
+		return err
+	}
 	absent := f.absent(root)
 	switch {
 	case same, len(absent) == 0:

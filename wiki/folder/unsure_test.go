@@ -158,7 +158,7 @@ func TestOtherPlatforms(t *testing.T) {
 
 func TestAttachmentSavedAfterWikiEdit(t *testing.T) {
 	t.Parallel()
-	for saved, conflict := range map[string]bool{"a,1\nb,2\nc,3\n": false, "a,1\nc,3\n": true, "a,1\nb,2\n\x00": true} {
+	for saved, conflict := range map[string]bool{"a,1\nb,2\nc,3\n": false, "a,1\nc,3\n": true, "a,1\nb,2\n\x00": false} {
 		s := share(t, nil)
 		for _, text := range []string{"a,1\n", "a,1\nb,2\n"} {
 			upload, err := s.store.Upload(t.Context(), strings.NewReader(text), storage.MaxFile)

@@ -16,9 +16,6 @@ import (
 
 // This file says what would be lost with the folder's disk.
 
-// restTime is how long a file must stay unchanged before its writer counts as finished. See also largeQuiet.
-const restTime = 2 * time.Second
-
 // toGoWithout ends each advice.
 const toGoWithout = "To go without them, restart without --folder"
 
@@ -81,7 +78,7 @@ func (f *Folder) findUnsynced(ctx context.Context, unfit map[string]string) (wai
 		case isIgnored:
 		case err != nil:
 			leftOut[file] = err.Error()
-		case d.Type().IsRegular() && !isSynced(known[file], d):
+		case d.Type().IsRegular() && !isSynced(known[file], d) && !f.isOwnCopy(file, d):
 			git, _ := f.names.path(file) // a name that the wiki refuses is noted as the file's
 			if why := cmp.Or(unfit[known[file].git], unfit[git], unfit[file], unfit[fmt.Sprintf("%q", file)]); why != "" {
 				leftOut[file] = why
@@ -92,6 +89,12 @@ func (f *Folder) findUnsynced(ctx context.Context, unfit map[string]string) (wai
 		return ctx.Err()
 	})
 	return waiting, leftOut, err
+}
+
+// isOwnCopy reports whether a file is a conflicted copy that nobody has touched.
+func (f *Folder) isOwnCopy(file string, d fs.DirEntry) bool {
+	info, err := d.Info()
+	return err == nil && f.copies.isUntouched(file, info.Size(), info.ModTime().UnixNano())
 }
 
 // isSynced reports whether a file is as it was when it last equalled its page, and has rested since its last change.

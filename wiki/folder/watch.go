@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -74,25 +75,58 @@ func (f *Folder) event(e fsnotify.Event) {
 		f.usable()
 	}
 	file = cmp.Or(PlaceholderOf(file), file)
+	if err == nil && isLock(file) && !ignoredDir(path.Dir(file)) {
+		f.noticeLock(file)
+	}
 	if err != nil || ignored(file) {
 		return
 	}
+	if row, isCopy := f.copies.at(file); isCopy {
+		f.jobs.Add(row.Of, quiet)
+	}
 	if left {
-		f.unwatch(e.Name)
-		for _, git := range f.baselines.paths(func(n *baseline) bool { return strings.HasPrefix(n.File+"/", file+"/") }) {
-			f.depart(git)
-			f.jobs.Add(git, quiet)
-		}
+		f.noticeLeaving(file, e.Name)
 	}
 	if e.Has(fsnotify.Create) && f.platform.descriptors > 0 {
 		f.polling = true // the next scan counts the descriptors again
 	}
-	if info, err := os.Lstat(e.Name); err != nil || !info.IsDir() {
-		f.touch(file)
-	} else if e.Has(fsnotify.Create) {
+	info, err := os.Lstat(e.Name)
+	switch {
+	case err != nil && left: // noticeLeaving has added its page
+	case e.Op == fsnotify.Create && f.created.take(file, info):
+	case err != nil || !info.IsDir():
+		if git, ok := f.place(file); ok {
+			f.noticeChange(git, e.Has(fsnotify.Write))
+		}
+	case e.Has(fsnotify.Create):
 		var files []string
 		f.walk(file, func(file string, _ fs.DirEntry) { files = append(files, file) })
 		f.touch(files...)
+	}
+}
+
+// noticeChange has a file compared when it has not changed for a moment.
+func (f *Folder) noticeChange(git string, isWritten bool) {
+	if isWritten && !isPagePath(git) {
+		f.writes.note(git)
+	}
+	f.baselines.reread(git)
+	f.jobs.Add(git, quiet)
+}
+
+// noticeLeaving has the files compared that were at or below a path. name is the same path as the watcher has it.
+func (f *Folder) noticeLeaving(file, name string) {
+	pause := quiet
+	if f.walked[name] {
+		pause = goneWait // most have been found under their new names by then
+		f.unwatch(name)
+		if err := f.made.forget(file); err != nil {
+			f.cfg.Logger.Error("note that a directory has gone", "dir", file, "err", err)
+		}
+	}
+	for _, git := range f.baselines.at(file) {
+		f.depart(git)
+		f.jobs.Add(git, pause)
 	}
 }
 
@@ -100,10 +134,12 @@ func (f *Folder) event(e fsnotify.Event) {
 // A walk may have met them under their new names already, and shared these watches. So the next poll walks again.
 func (f *Folder) unwatch(dir string) {
 	delete(f.descriptors, dir)
+	delete(f.walked, dir)
 	for _, watched := range f.watcher.WatchList() {
 		if watched == dir || strings.HasPrefix(watched, dir+string(filepath.Separator)) {
 			_ = f.watcher.Remove(watched) // it may be gone
 			delete(f.descriptors, watched)
+			delete(f.walked, watched)
 			f.polling = true
 		}
 	}
@@ -118,8 +154,7 @@ func (f *Folder) touch(files ...string) {
 		}
 	}
 	for _, git := range due {
-		f.baselines.reread(git)
-		f.jobs.Add(git, quiet)
+		f.noticeChange(git, false)
 	}
 }
 
@@ -143,8 +178,12 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 			if d.IsDir() {
 				return fs.SkipDir
 			}
+			if isLock(file) {
+				f.claims.notice(file)
+			}
 			return nil
 		case d.IsDir():
+			f.walked[filepath.Join(f.cfg.Dir, file)] = true
 			if err := f.watchDir(file); err != nil && f.ctx.Err() == nil {
 				f.setUnfit(file, fmt.Errorf("changes are only seen every %s: %w", pollEvery, err))
 			}
@@ -176,6 +215,8 @@ func (f *Folder) scan(all bool) {
 	for _, what := range unfit {
 		f.jobs.Add(what, 0)
 	}
+	f.created.clear()
+	f.addFetched()
 	f.scanFiles(all)
 	if !all {
 		return
@@ -192,10 +233,13 @@ func (f *Folder) scan(all bool) {
 // scanFiles queues the files that changed or vanished, or all of them.
 func (f *Folder) scanFiles(all bool) {
 	var due []string
-	placed := map[string]bool{}
+	placed, seen := map[string]bool{}, map[string]bool{}
 	known := f.baselines.byFile() // the walk takes the unchanged ones out
 	f.polling = false
 	f.walk(".", func(file string, d fs.DirEntry) {
+		if _, isCopy := f.copies.at(file); isCopy {
+			seen[file] = true
+		}
 		info, err := d.Info()
 		if n, ok := known[file]; ok && !all && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time {
 			delete(known, file)
@@ -206,6 +250,11 @@ func (f *Folder) scanFiles(all bool) {
 			due = append(due, git)
 		}
 	})
+	for _, row := range f.copies.all() {
+		if !seen[row.file] {
+			due = append(due, row.Of)
+		}
+	}
 	for _, n := range known {
 		if !placed[n.git] {
 			f.depart(n.git)

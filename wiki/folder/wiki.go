@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -19,7 +17,7 @@ import (
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-func (s *shown) isPage() bool { return strings.HasSuffix(s.git, storage.PageSuffix) }
+func (s *shown) isPage() bool { return isPagePath(s.git) }
 
 // show reads a page or file of the wiki. Starter pages do not count.
 func (f *Folder) show(ctx context.Context, git string) (*shown, error) {
@@ -32,7 +30,7 @@ func (f *Folder) show(ctx context.Context, git string) (*shown, error) {
 		}
 		s.heads, s.from, s.live, s.conflict, s.file = p.Heads, p.Heads, p.Live, p.Conflict, p.Shown
 		if p.Conflict {
-			s.from = []storage.Hash{p.Shown.Hash}
+			s.from, s.versions = []storage.Hash{p.Shown.Hash}, p.Versions
 		}
 		return s, nil
 	}
@@ -230,10 +228,8 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 	}
 	name, _ := page.FileOfPath(c.shown.git)
 	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Mode: page.Beside, Along: f.isOfRound, Author: f.cfg.Author}
-	stale, err := f.checkBuffer(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
-		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
-		return err
-	}))
+	e.Time = firstDate(c)
+	stale, err := f.isStaleUpload(ctx, c.baseline, m, content)
 	if err != nil {
 		return page.Saved{}, err
 	}
@@ -247,74 +243,16 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 	return f.cfg.Pages.SaveFile(ctx, e)
 }
 
-// writeOut writes what readers see to the file.
-func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
-	if c.disk.dir {
-		return nil, unfit("a folder has the same name; rename one of them")
-	}
-	var sum checksum
-	write := func(w io.Writer) error { return f.copyChunks(ctx, w, c.shown.file) }
-	if c.shown.isPage() {
-		style := plainForm
-		if c.disk.there {
-			style = formOf(c.disk.raw)
-		}
-		data, err := style.encode(c.shown.text)
-		if err != nil {
-			return nil, err
-		}
-		sum = sha256.Sum256(data)
-		write = func(w io.Writer) error { _, err := w.Write(data); return err }
-	} else {
-		if err := f.checkWritable(c); err != nil {
-			return nil, err
-		}
-		sum = c.shown.file.Manifest.SHA256
-	}
-	written := c.disk
-	if !c.disk.there || c.disk.sum != sum {
-		predecessor, err := f.pairing.predecessor(c)
-		if err != nil {
-			return nil, err
-		}
-		if written, err = replace(f.cfg.Logger, c.root, c.baseline.File, predecessor, c.disk, sum, write); err != nil {
-			return nil, err
-		}
-	}
-	next := c.baseline.updated(written, c.shown.from)
-	next.Erased = c.erasures.Count(next.Heads)
-	if c.baseline.Doubted && !c.disk.there { // the user has taken the doubtful text away
-		next.Older = nil
-	}
-	return next, nil
-}
-
-func (f *Folder) copyChunks(ctx context.Context, w io.Writer, v *page.FileVersion) error {
-	for _, id := range v.Manifest.Chunks {
-		chunk, err := f.cfg.Store.OpenChunk(id)
-		if errors.Is(err, storage.ErrNotFound) {
-			return errWait // it is damaged
-		}
-		if err != nil {
-			return err
-		}
-		_, err = io.Copy(w, io.NewSectionReader(chunk, 0, chunk.Size))
-		if err = errors.Join(err, chunk.Close(), ctx.Err()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// deletePage deletes the page of a file that is gone. If a user edits the page at the same
+// deletePage deletes the page of a file that is gone, if it has the heads base. If a user edits the page at the same
 // time, it stays, and the file comes back.
-func (f *Folder) deletePage(ctx context.Context, c *compared) (err error) {
+func (f *Folder) deletePage(ctx context.Context, c *compared, base []storage.Hash) (err error) {
+	summary := deletionSummary(c)
 	if c.shown.isPage() {
 		name, _ := page.NameOfPath(c.shown.git)
-		_, err = f.cfg.Pages.Save(ctx, page.Edit{Name: name, Delete: true, Base: c.baseline.Heads, Author: f.cfg.Author})
+		_, err = f.cfg.Pages.Save(ctx, page.Edit{Name: name, Delete: true, Base: base, Author: f.cfg.Author, Summary: summary})
 	} else {
 		name, _ := page.FileOfPath(c.shown.git)
-		_, err = f.cfg.Pages.SaveFile(ctx, page.FileEdit{Name: name, Delete: true, Base: c.baseline.Heads, Author: f.cfg.Author})
+		_, err = f.cfg.Pages.SaveFile(ctx, page.FileEdit{Name: name, Delete: true, Base: base, Author: f.cfg.Author, Summary: summary})
 	}
 	conflict, fileConflict := (*page.ConflictError)(nil), (*page.FileConflictError)(nil)
 	if errors.As(err, &conflict) || errors.As(err, &fileConflict) || errors.Is(err, page.ErrNoPage) || errors.Is(err, page.ErrNoFile) {

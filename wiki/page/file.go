@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page/ancestry"
@@ -181,6 +182,8 @@ type FileEdit struct {
 	Allow   func(current *File) error
 	Author  string
 	Summary string
+	// Time is the date of the revision, as in an import. Zero is the present time.
+	Time time.Time
 }
 
 // FileConflictError is a file that others have changed since.
@@ -250,6 +253,9 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		d := storage.Draft{
 			Kind: storage.KindFile, Path: e.Name.Path(), Parents: cur.Heads, IfHeads: cur.Heads, CheckHeads: true,
 			Author: s.author(e.Author), Message: e.Summary,
+		}
+		if !e.Time.IsZero() {
+			d.Author.Time = e.Time.Unix()
 		}
 		if len(left) > 0 {
 			d.Parents = sortedSet(e.Base)

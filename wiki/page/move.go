@@ -3,6 +3,7 @@ package page
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -52,6 +53,25 @@ func MoveFileStep(from, to *File) Step {
 		Kind: storage.KindFile, Path: to.Name.Path(), Content: from.Shown.Manifest.Encode(), Parents: to.Heads,
 		From: &storage.Source{Path: from.Name.Path(), Commit: from.Shown.Hash},
 	}, {Kind: storage.KindDelete, Path: from.Name.Path(), Parents: from.Heads}}
+}
+
+// MoveFileVersionsStep gives a file in conflict another name, where all its versions are in conflict again. The rename itself
+// takes the one whose bytes have the hash sum. The step is nil if there is none, or if a version is erased or not shown.
+func MoveFileVersionsStep(from, to *File, sum [sha256.Size]byte) Step {
+	isMoved := func(v *FileVersion) bool { return v.Manifest != nil && v.Manifest.SHA256 == sum }
+	i := slices.IndexFunc(from.Versions, isMoved)
+	if i < 0 || from.erased || len(from.Versions) >= MaxShown || len(from.Heads) > storage.MaxParents {
+		return nil
+	}
+	step := MoveFileStep(&File{Name: from.Name, Heads: from.Heads, Shown: from.Versions[i]}, to)
+	for _, v := range from.Versions {
+		if v.Manifest != nil && !isMoved(v) {
+			other := fileCopyOf(v, to.Name)
+			editkind.MarkApart(&other, v.Commit)
+			step = append(step, other)
+		}
+	}
+	return step
 }
 
 // EditStep gives a page another text.

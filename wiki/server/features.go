@@ -29,6 +29,8 @@ type Features struct {
 	Team bool
 	// HasSession reports whether people are writing a page together.
 	HasSession func(page string) bool
+	// ClaimOn says who has the file of a name open in a program.
+	ClaimOn func(name string) (claim api.Claim, isClaimed bool)
 	// Created gets each page that a user creates in the browser.
 	Created func(ctx context.Context, by authz.Principal, page string, commit storage.Hash) error
 	// LineBreaks reports whether single line breaks are shown.
@@ -68,6 +70,22 @@ func (s *Shared) HasTeam() bool { return s.features.Team }
 // HasSession reports whether people are writing a page together.
 func (s *Shared) HasSession(page string) bool {
 	return s.features.HasSession != nil && s.features.HasSession(page)
+}
+
+// ClaimOn says who has the file of a name open in a program, if the reader may read the file. An external user learns neither
+// the name in the lock file nor the node.
+func (v *View) ClaimOn(name string) (claim api.Claim, isClaimed bool) {
+	if v.features.ClaimOn == nil {
+		return api.Claim{}, false
+	}
+	claim, isClaimed = v.features.ClaimOn(name)
+	if !isClaimed || !v.Principal.CanRead(name) {
+		return api.Claim{}, false
+	}
+	if v.Principal.IsExternal {
+		return api.Claim{File: name}, true
+	}
+	return claim, true
 }
 
 // Created tells the features that a user has created a page in the browser.

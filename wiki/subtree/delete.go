@@ -84,7 +84,5 @@ func (f Folder) Delete(ctx context.Context, d *Deletion, author string) (*storag
 	return f.Wiki.Pages.Move(ctx, editkind.FolderDeletion, author, summaryOf(f.Name), slices.Clone(d.steps), keep)
 }
 
-// summaryOf is the message of each commit that deletes a folder. It tells which folder, and so is a stored format.
-func summaryOf(folder page.Name) string {
-	return fmt.Sprintf("deleted the folder “%s”", folder.Title())
-}
+// summaryOf is the message of each commit that deletes a folder.
+func summaryOf(folder page.Name) string { return editkind.FolderDeletionSummary(folder.Title()) }

@@ -30,10 +30,21 @@ var (
 	pageEnding   = regexp.MustCompile(`(?i)` + endingPattern)
 	conflictCopy = regexp.MustCompile(`(?i).(` + syncthingMark + `|` + ownCloudMark + `|` + remarkMark + `)` + endingPattern + `$`)
 	weaklyMarked = regexp.MustCompile(`(?i)^(?:` + weakMarks + `)` + endingPattern + `$`)
+	// nodeMark is the remark in the name of a conflicted copy that a node has written.
+	nodeMark     = regexp.MustCompile(` \(conflicted copy( \d+)?, [^()/]*\)(\.[^./]*)?$`)
 	logseqBackup = regexp.MustCompile(`(^|/)logseq/(bak|version-files)/`)
 	// unrelated matches what follows ".md" by chance: in the endings .mdx, .mdb and .md5, and in a title such as "README.md tips.md".
 	unrelated = regexp.MustCompile(`(?i)^([xb5]| .*` + endingPattern + `)$`)
 )
+
+// OriginalOfCopy returns the path of the file beside which a node has written the conflicted copy at the path file, or "" for
+// another file.
+func OriginalOfCopy(file string) string {
+	if !strings.Contains(file, " (conflicted copy") || !nodeMark.MatchString(file) {
+		return ""
+	}
+	return nodeMark.ReplaceAllString(file, "$2")
+}
 
 // DescribeStrayCopy returns what file looks like, such as "a copy of Pay.md", or "" for an ordinary file. file is a path with
 // slashes. isPage reports whether the path of a Markdown file in the same directory is, or has been, that of a page.
@@ -44,6 +55,9 @@ func DescribeStrayCopy(file string, isPage func(file string) bool) string {
 	}
 	if conflictCopy.MatchString(name) {
 		return "a conflict copy of a page"
+	}
+	if original := OriginalOfCopy(name); original != "" {
+		return "a conflicted copy of " + original
 	}
 	for at := range name {
 		if weaklyMarked.MatchString(name[at:]) && isPage(dir+name[:at]+path.Ext(name)) {

@@ -1,6 +1,7 @@
 package editkind
 
 import (
+	"path"
 	"strings"
 	"time"
 
@@ -37,6 +38,17 @@ const (
 
 // MoveSummary returns the summary of the rename of a page or folder.
 func MoveSummary(from, to string) string { return movePrefix + from + moveInfix + to }
+
+// FolderDeletionSummary returns the summary of each commit that deletes a folder, whose last segment is title.
+func FolderDeletionSummary(title string) string { return "deleted the folder “" + title + "”" }
+
+// EndsFolder reports whether a deletion says that it belongs to the rename or deletion of a whole folder. Somebody may have
+// typed that, so nothing but an empty directory may depend on it.
+func EndsFolder(deletion *storage.Commit, folder string) bool {
+	summary := strings.TrimSpace(deletion.Message)
+	isRename := strings.HasPrefix(summary, movePrefix+folder+moveInfix)
+	return deletion.Kind == storage.KindDelete && (isRename || summary == FolderDeletionSummary(path.Base(folder)))
+}
 
 // CarrySummary returns the summary of a [Carry]. to is the page's new name, or empty if readers may not know it.
 func CarrySummary(to string) string {

@@ -7,8 +7,10 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -37,10 +39,39 @@ func (w *writer) card(link html.Token) (before, after string) {
 			kind, html.EscapeString(address), html.EscapeString(path.Base(v.Path)), size)
 	}
 	facts := html.EscapeString(label + " · " + Size(w.Lang, v.Manifest.Size))
+	name, _ := page.ShownPath(v.Path)
+	claim := w.claimText(name)
+	w.inputs.cards = append(w.inputs.cards, shownCard{name, claim})
+	if claim != "" {
+		facts += " · <strong>" + html.EscapeString(claim) + "</strong>"
+	}
 	if !w.ForGuest {
 		facts += w.versionsLink(address)
 	}
 	return before + iconOf(kind, v.Path), " <small>" + facts + "</small></span>"
+}
+
+// claimText returns who has the file of a name open, or "".
+func (p Presenter) claimText(name string) string {
+	if p.Claims == nil {
+		return ""
+	}
+	claim, isClaimed := p.Claims.ClaimOn(name)
+	if !isClaimed {
+		return ""
+	}
+	return DescribeClaim(p.Lang, claim)
+}
+
+// DescribeClaim says who has a file open, and where.
+func DescribeClaim(lang i18n.Language, claim api.Claim) string {
+	switch {
+	case claim.Node == "":
+		return lang.T("Somebody has this open.")
+	case claim.Holder == "":
+		return lang.T("Somebody has this open, in %s.", claim.Node)
+	}
+	return lang.T("%s has this open, in %s.", claim.Holder, claim.Node)
 }
 
 // versionsLink returns the HTML of the link to the screen of the file at an address.

@@ -12,6 +12,12 @@ import (
 type Inputs struct {
 	files  []shownFile
 	absent []*page.FileVersion // pictures whose shape was not known
+	cards  []shownCard
+}
+
+type shownCard struct {
+	name  string // of its file, with page.FilesFolder
+	claim string // what it says about who has the file open
 }
 
 type shownFile struct {
@@ -21,20 +27,22 @@ type shownFile struct {
 }
 
 // Bytes estimates the memory of the inputs.
-func (in Inputs) Bytes() int { return 128*len(in.files) + 1024*len(in.absent) }
+func (in Inputs) Bytes() int { return 128*(len(in.files)+len(in.cards)) + 1024*len(in.absent) }
 
 // HasNewRevision reports whether a file of in has changed. It reads the store, so ask only after a commit to one of them.
 func (p Presenter) HasNewRevision(in Inputs) bool {
 	return slices.ContainsFunc(in.files, func(f shownFile) bool { return shownAs(f.name, p.current(f.name)) != f })
 }
 
-// HasNewShape reports whether a picture of in has arrived at this node. No commit tells of that, so ask at each use.
-// It costs nothing for a page whose pictures were all here.
-func (p Presenter) HasNewShape(in Inputs) bool {
-	return slices.ContainsFunc(in.absent, func(v *page.FileVersion) bool {
+// HasNewState reports whether a picture of in has arrived at this node, or somebody has opened or closed the file of a card.
+// No commit tells of either, so ask at each use. It reads no store for a page whose pictures were all here.
+func (p Presenter) HasNewState(in Inputs) bool {
+	hasArrived := func(v *page.FileVersion) bool {
 		_, isKnown := p.Shapes.Shape(v)
 		return isKnown
-	})
+	}
+	hasOtherClaim := func(card shownCard) bool { return p.claimText(card.name) != card.claim }
+	return slices.ContainsFunc(in.absent, hasArrived) || slices.ContainsFunc(in.cards, hasOtherClaim)
 }
 
 // current returns the file to which an address leads, also after a rename. It has no shown revision if it cannot be

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -35,10 +36,16 @@ type Shapes interface {
 	Shape(v *page.FileVersion) (shape thumbnail.Shape, isKnown bool)
 }
 
+// Claims tells one reader who has a file open. It is a part of [server.View].
+type Claims interface {
+	ClaimOn(name string) (claim api.Claim, isClaimed bool)
+}
+
 // Presenter shows files to one reader.
 type Presenter struct {
 	Files  Files
 	Shapes Shapes
+	Claims Claims // may be nil
 	Lang   i18n.Language
 	// ForComparison makes the HTML of a file independent of its place in the text, and adds no words to it. Otherwise a
 	// comparison of two versions would show changes that nobody has made.

@@ -91,7 +91,7 @@ func TestArrivalOfAPictureOutdatesItsPage(t *testing.T) {
 	before, after := library{"a.jpg": {size: 3 << 20}}, library{"a.jpg": {3 << 20, 4000, 3000}}
 	_, inputs := before.present(`<img src="@a.jpg">`)
 	for want, files := range map[bool]library{false: before, true: after} {
-		if got := (Presenter{Shapes: files}).HasNewShape(inputs); got != want {
+		if got := (Presenter{Shapes: files}).HasNewState(inputs); got != want {
 			t.Errorf("with %v: got %v, want %v", files, got, want)
 		}
 	}

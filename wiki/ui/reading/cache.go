@@ -115,7 +115,7 @@ func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page
 // one may have changed. If all turn out equal, f.stamps records the check, and the next call is cheap again. A failed
 // read counts as a change.
 func (h *Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
-	if f.site != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) || h.renderer.HasNewPicture(f.text) {
+	if f.site != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) || h.renderer.HasNewFileState(f.text) {
 		return false
 	}
 	if f.rules != h.wiki.RightsChanged() || f.text.LineBreaks != h.wiki.LineBreaks() || f.text.Erasures != h.wiki.Pages.Erasures().Now().Serial {

@@ -99,7 +99,7 @@ func (r Renderer) IsCurrent(e *Text) bool {
 	if e.LineBreaks != r.lineBreaks() || e.Trace.Targets.HasRules() && e.rules != r.rights.RightsChanged() || !e.Trace.Targets.Unchanged() {
 		return false
 	}
-	if r.HasNewPicture(e) {
+	if r.HasNewFileState(e) {
 		return false
 	}
 	if e.Trace.Pages.Unchanged() {
@@ -123,6 +123,6 @@ func (r Renderer) IsCurrent(e *Text) bool {
 	return true
 }
 
-// HasNewPicture reports whether a picture has arrived that was missing when e was rendered. No change counter tells
-// of that, so a cache that skips [Renderer.IsCurrent] while its counters stand still must ask this.
-func (r Renderer) HasNewPicture(e *Text) bool { return r.media.HasNewShape(e.files) }
+// HasNewFileState reports whether a picture has arrived, or a file was opened or closed, since e was rendered. No change
+// counter tells of that, so a cache that skips [Renderer.IsCurrent] while its counters stand still must ask this.
+func (r Renderer) HasNewFileState(e *Text) bool { return r.media.HasNewState(e.files) }

@@ -52,7 +52,7 @@ func New(wiki *server.View, lang i18n.Language, cache *Cache, shapes media.Shape
 		pages:      wiki.Pages,
 		catalog:    wiki.Catalog,
 		markdown:   wiki.Markdown,
-		media:      media.Presenter{Files: wiki.Pages, Shapes: shapes, Lang: lang},
+		media:      media.Presenter{Files: wiki.Pages, Shapes: shapes, Claims: wiki, Lang: lang},
 		lineBreaks: wiki.LineBreaks,
 		previews:   wiki.Limits.Previews,
 		rights:     wiki,

@@ -114,6 +114,8 @@ func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 		show.State = web.State{Class: "warn", Text: h.Lang.T("Not there. Its pages are safe.")}
 	case f.Gone > 0:
 		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files vanished. Their pages are safe; run %s on this node.", f.Gone, "erwik doctor --data "+data)}
+	case f.Conflicts > 0:
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files in conflict", f.Conflicts)}
 	case f.Waiting > 0:
 		show.State = web.State{Text: h.Lang.T("%d files to compare", f.Waiting)}
 	case f.OneSide > 0:
