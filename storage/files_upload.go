@@ -2,7 +2,6 @@ package storage
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"io"
 	"maps"
@@ -45,9 +44,9 @@ func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64, checkSp
 	return u, nil
 }
 
-// addChunk enters data into the manifest as the chunk with the given index, and writes it to a temporary file that
+// addChunk enters data, whose hash is id, into the manifest as the chunk with the given index, and writes it to a temporary file that
 // moveChunks will put in its place. It returns ErrDiskFull if there is no room. Several calls may run at once.
-func (u *Upload) addChunk(ctx context.Context, index int, data []byte) error {
+func (u *Upload) addChunk(ctx context.Context, index int, id ChunkID, data []byte) error {
 	f := u.files
 	if err := ctx.Err(); err != nil {
 		return err
@@ -56,7 +55,6 @@ func (u *Upload) addChunk(ctx context.Context, index int, data []byte) error {
 		return ErrClosed
 	}
 	defer f.db.endCall()
-	id := ChunkID(sha256.Sum256(data))
 	if !u.enter(index, id) {
 		return nil
 	}

@@ -55,11 +55,17 @@ func (u *Upload) split(ctx context.Context, r io.Reader, most int64, writers *er
 			writers.Go(func() error {
 				defer f.writers.Release(1)
 				defer f.buffers.Put(&data)
-				return u.addChunk(ctx, index, data)
+				return u.addChunk(ctx, index, sha256.Sum256(data), data)
 			})
 		default:
 			buffer = data[:0]
-			if err := u.addChunk(ctx, index, data); err != nil {
+			var id ChunkID
+			if index == 0 { // the hash of the whole file has seen no more yet
+				whole.Sum(id[:0])
+			} else {
+				id = sha256.Sum256(data)
+			}
+			if err := u.addChunk(ctx, index, id, data); err != nil {
 				return err
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,7 +31,10 @@ const (
 <device id="%[3]s"><address>%[4]s</address></device>
 <gui enabled="true"><address>127.0.0.1:8384</address><apikey>` + syncthingKey + `</apikey></gui>
 <options>
-	<listenAddress>tcp4://0.0.0.0:22000</listenAddress>
+	<listenAddress>tcp4://0.0.0.0:22000</listenAddress>` + syncthingOptions
+
+	// syncthingOptions ends a configuration. It keeps Syncthing from calling any other host.
+	syncthingOptions = `
 	<globalAnnounceEnabled>false</globalAnnounceEnabled>
 	<localAnnounceEnabled>false</localAnnounceEnabled>
 	<relaysEnabled>false</relaysEnabled>
@@ -83,8 +87,8 @@ func (h *host) hasSynced(name string) func(context.Context) error {
 
 // connectSyncthing starts two devices, and returns when an empty file has crossed.
 func connectSyncthing(from, to *host) error {
-	fromID, fromErr := from.newSyncthingID()
-	toID, toErr := to.newSyncthingID()
+	fromID, fromErr := newSyncthingID(from.launcher(), from.dir)
+	toID, toErr := newSyncthingID(to.launcher(), to.dir)
 	if err := errors.Join(fromErr, toErr, writeFile(filepath.Join(from.albumDir(), "first"), "")); err != nil {
 		return err
 	}
@@ -98,18 +102,23 @@ func connectSyncthing(from, to *host) error {
 	return awaitSetup(to.hasSynced("first"))
 }
 
-func (h *host) syncthing(args ...string) *exec.Cmd {
-	cmd := exec.Command("ip", append(h.inside("syncthing"), append(args, "--home", h.dir)...)...)
+// launcher returns the words that run a program on h.
+func (h *host) launcher() []string { return append([]string{"ip"}, h.inside()...) }
+
+// syncthingCommand runs Syncthing with the directory home, behind the words of launcher.
+func syncthingCommand(launcher []string, home string, args ...string) *exec.Cmd {
+	words := slices.Concat(launcher, []string{"syncthing"}, args, []string{"--home", home})
+	cmd := exec.Command(words[0], words[1:]...)
 	// With STMONITORED it starts no second process, which would outlive the first.
-	cmd.Env = append(os.Environ(), "HOME="+h.dir, "STNOUPGRADE=1", "STMONITORED=1")
+	cmd.Env = append(os.Environ(), "HOME="+home, "STNOUPGRADE=1", "STMONITORED=1")
 	return cmd
 }
 
-func (h *host) newSyncthingID() (string, error) {
-	if out, err := h.syncthing("generate", "--no-default-folder").CombinedOutput(); err != nil {
+func newSyncthingID(launcher []string, home string) (string, error) {
+	if out, err := syncthingCommand(launcher, home, "generate", "--no-default-folder").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w: %s", err, out)
 	}
-	id, err := h.syncthing("serve", "--device-id").Output()
+	id, err := syncthingCommand(launcher, home, "serve", "--device-id").Output()
 	return strings.TrimSpace(string(id)), err
 }
 
@@ -121,7 +130,7 @@ func (h *host) startSyncthing(id, otherID, otherAddress string) error {
 	if err := os.MkdirAll(filepath.Join(h.albumDir(), ".stfolder"), 0o755); err != nil {
 		return err
 	}
-	cmd := h.syncthing("serve", "--no-browser", "--no-restart")
+	cmd := syncthingCommand(h.launcher(), h.dir, "serve", "--no-browser", "--no-restart")
 	if err := cmd.Start(); err != nil {
 		return err
 	}

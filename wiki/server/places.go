@@ -36,19 +36,19 @@ func (p places) IsOccupied(folder string) (bool, error) {
 	if slices.ContainsFunc(starter.Names(), isBelow) {
 		return true, nil
 	}
-	for after := ""; ; {
-		below, next, err := pages.Pages(folder+"/", after, 1)
-		if err != nil || len(below) > 0 {
-			return len(below) > 0, err
+	for after := ""; ; { // files first, since the list of pages has to pass them all
+		files, next, err := pages.Files(folder+"/", after, 1)
+		if err != nil || len(files) > 0 {
+			return len(files) > 0, err
 		}
 		if after = next; next == "" {
 			break
 		}
 	}
 	for after := ""; ; {
-		files, next, err := pages.Files(folder+"/", after, 1)
-		if err != nil || len(files) > 0 || next == "" {
-			return len(files) > 0, err
+		below, next, err := pages.Pages(folder+"/", after, 1)
+		if err != nil || len(below) > 0 || next == "" {
+			return len(below) > 0, err
 		}
 		after = next
 	}

@@ -17,7 +17,7 @@ const (
 	minPause      = 2 * time.Millisecond
 	pausePerChunk = 20 * time.Microsecond
 	// After each plan comes a pause of pausePerEffort for each unit of its effort.
-	pausePerEffort = 10 * time.Microsecond
+	pausePerEffort = 100 * time.Microsecond
 )
 
 // chunk is a missing chunk. Fetcher.mu guards it.
