@@ -84,6 +84,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/extract/pdf", "one PDF", "maxPages maxHeap"},
 	{"wiki/extract/office", "XML in an Office file", "maxUnpacked maxBeginning smallPart maxRatio"},
 	{"wiki/extract/office", "structure of an Office file", "maxDirectory maxToken maxDepth maxStrings"},
+	{"team/claim", "claims of a node", "MaxClaims maxHolder"},
 	{"team/favourite", "favourites", "maxFavourites"},
 	{"wiki/ui", "picker of pages and folders", "maxPlaces"},
 	{"internal/api", "order by hand", "MaxArranged"},

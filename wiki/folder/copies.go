@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -134,8 +135,8 @@ func (c *copies) forgetAbsent(root *os.Root) (paths []string, err error) {
 	return paths, nil
 }
 
-// maxCopyStem is how many bytes of a file's name, without its ending, a copy keeps. The remark must fit too.
-const maxCopyStem = 150
+// The name of a copy keeps so many bytes of its file's name without the ending, and of the node's, so that disks accept it.
+const maxCopyStem, maxCopyNode = 150, 40
 
 // copyName returns the path for a copy of a file that shows a version from a node. number counts from 1.
 func copyName(file, node string, number int) string {
@@ -146,5 +147,5 @@ func copyName(file, node string, number int) string {
 	if number > 1 {
 		remark += fmt.Sprint(" ", number)
 	}
-	return fmt.Sprintf("%s%s (%s, %s)%s", dir, cutName(stem, maxCopyStem), remark, cutName(plainName(node), 40), ending)
+	return fmt.Sprintf("%s%s (%s, %s)%s", dir, clip.To(stem, maxCopyStem), remark, clip.To(plainName(node), maxCopyNode), ending)
 }

@@ -1,7 +1,6 @@
 package folder
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -12,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
@@ -147,12 +145,10 @@ func readChecked(root *os.Root, file string, isPage bool, check func(io.ReaderAt
 
 // text returns the text of a page as it is saved.
 func (d *diskFile) text() ([]byte, error) {
-	text := page.PlainText(d.raw)
+	text, err := page.DecodeText(d.raw)
 	switch {
-	case !utf8.Valid(text):
-		return nil, unfit("it is not UTF-8; save it as UTF-8")
-	case bytes.IndexByte(text, 0) >= 0:
-		return nil, unfit("it contains a NUL byte; remove it, or give the file another ending")
+	case err != nil:
+		return nil, unfit("%v", err)
 	case len(text) > page.MaxText:
 		return nil, unfit("it has %d bytes; a page has at most %d", len(text), page.MaxText)
 	}

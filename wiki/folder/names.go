@@ -119,11 +119,6 @@ func parents(file string) (all []string) {
 	return all
 }
 
-// cutName returns at most the first size bytes of a name, in whole characters.
-func cutName(name string, size int) string {
-	return strings.ToValidUTF8(name[:min(len(name), size)], "")
-}
-
 // plainName replaces the characters of a name that some disk refuses, or that would end a remark in brackets.
 func plainName(name string) string {
 	return strings.Map(func(r rune) rune {
