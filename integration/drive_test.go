@@ -74,11 +74,11 @@ func TestKilledDriveLeavesFilesWhole(t *testing.T) {
 			harness.NoError(t, os.WriteFile(lockOf(i), []byte(lockOfAnn), 0o644))
 		}
 		saveAll(round)
-		time.Sleep(time.Duration(random.IntN(250)) * time.Millisecond)
+		timing.Pause(time.Duration(random.IntN(250)) * time.Millisecond)
 		for i := range files {
 			harness.NoError(t, os.Remove(lockOf(i)))
 		}
-		time.Sleep(time.Duration(random.IntN(100)) * time.Millisecond)
+		timing.Pause(time.Duration(random.IntN(100)) * time.Millisecond)
 		south.Kill()
 		for i := range files {
 			if got := string(harness.ContentOf(t, filepath.Join(southDir, nameOf(i)))); got != contentOf(round) && got != contentOf(round-1) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -25,7 +26,7 @@ func TestFileWrittenInPiecesIsOneRevision(t *testing.T) {
 		s.must(err)
 		s.age("Scan.pdf", time.Hour) // as a copy over the network may
 		longest, last = max(longest, time.Since(last)), time.Now()
-		time.Sleep(200 * time.Millisecond)
+		timing.Pause(200 * time.Millisecond)
 	}
 	s.awaitAttachment("Scan.pdf", "one two three")
 	if longest < time.Second { // on an overloaded machine, the writer has really paused
