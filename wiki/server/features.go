@@ -79,7 +79,7 @@ func (v *View) ClaimOn(name string) (claim api.Claim, isClaimed bool) {
 		return api.Claim{}, false
 	}
 	claim, isClaimed = v.features.ClaimOn(name)
-	if !isClaimed || !v.Principal.CanRead(name) {
+	if !isClaimed || !v.Principal.Reads.Has(name) {
 		return api.Claim{}, false
 	}
 	if v.Principal.IsExternal {
