@@ -29,7 +29,7 @@ func TestCardSaysWhoHasAFileOpen(t *testing.T) {
 			timing.Eventually(t, address, func() error {
 				status, got, err := south.Do("GET", address, nil, nil)
 				if err == nil && (status != 200 || harness.Contains(got, want) != isShown) {
-					err = fmt.Errorf("got %d %s, want %q shown: %t", status, got, want, isShown)
+					err = fmt.Errorf("got %d with %q, want %q shown: %t", status, harness.LineWith(string(got), "has this open"), want, isShown)
 				}
 				return err
 			})

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -54,5 +55,34 @@ func TestSharedPartLeadsToNoPages(t *testing.T) {
 	}
 	if _, found := reflect.TypeFor[*server.View]().MethodByName("For"); found {
 		t.Error("a view has the method For, want no way to the view of another principal")
+	}
+}
+
+func TestClaimsAreOnlyForReaders(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: "e1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	whole, err := server.New(server.Config{Store: store})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer whole.Close()
+	const name = "-/files/HR/Pay.xlsx"
+	claim := api.Claim{File: name, Holder: "Ann", Node: "north"}
+	whole.SetFeatures(server.Features{ClaimOn: func(string) (api.Claim, bool) { return claim, true }})
+	for who, c := range map[string]struct {
+		principal authz.Principal
+		want      api.Claim
+	}{
+		"anybody, without accounts": {authz.Principal{}, claim},
+		"a reader":                  {authz.Principal{Accounts: true}, claim},
+		"an external reader":        {authz.Principal{Accounts: true, IsExternal: true}, api.Claim{File: name}},
+		"somebody outside HR":       {authz.Principal{Accounts: true, Reads: authz.NewScope(map[string]bool{"": true, "HR": false})}, api.Claim{}},
+	} {
+		if got, isClaimed := whole.For(c.principal).ClaimOn(name); got != c.want || isClaimed != (c.want.File != "") {
+			t.Errorf("%s: got %+v, %t; want %+v", who, got, isClaimed, c.want)
+		}
 	}
 }
