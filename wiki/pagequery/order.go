@@ -102,12 +102,28 @@ func (r *Result) Orders(name string, rows int) (ascending, descending []int) {
 	if rows < 2 || isSelfEvident(shown, name) {
 		return nil, nil
 	}
-	from := r.columns
-	if len(from.pages) > MaxSampled && from.typed[property.FoldName(name)] == nil { // nobody may ever click
-		from.pages = shown
-	}
-	keys := from.named(name).keysOf(shown, name)
+	keys := r.columnFor(shown, name).keysOf(shown, name)
 	return orderOf(keys, false), orderOf(keys, true)
+}
+
+// columnFor returns a type that orders some of the pages as that of their folder does. Nobody may ever click, so it
+// reads the other pages only if they matter, and only up to a limit.
+func (r *Result) columnFor(shown []property.Page, name string) *column {
+	if c := r.columns.typed[property.FoldName(name)]; c != nil {
+		return c
+	}
+	cells, _ := cellsOf(shown, name)
+	mayHaveType := func(v cell) bool {
+		_, err := parseMoment(v.text, 0)
+		return !errors.Is(err, calendar.ErrNoDate) || partsOf(v.text) != nil
+	}
+	switch {
+	case !slices.ContainsFunc(cells, mayHaveType): // such as "Policy 12", which is words in any column
+		return &column{}
+	case len(r.columns.pages) > MaxSampled:
+		return columnOf(shown, name)
+	}
+	return r.columns.named(name)
 }
 
 var (
