@@ -114,3 +114,39 @@ func checkDrive(dir string, count int, want string) error {
 	}
 	return err
 }
+
+func TestOfficesKeepTheirVersionsThroughRename(t *testing.T) {
+	t.Parallel()
+	northDir, southDir := harness.SourceDir(t, "Acme/Offer.xlsx", "\x00first"), t.TempDir()
+	north := harness.NewNode(t, "north", "--folder", northDir+"=Drive").Start().AwaitReady()
+	south := harness.NewNode(t, "south", "--folder", southDir+"=Drive", "--join", north.Address).Start().AwaitReady()
+	awaitText := func(dir, file, want string) {
+		t.Helper()
+		timing.Eventually(t, file, func() error {
+			got, err := os.ReadFile(filepath.Join(dir, file))
+			return errors.Join(err, harness.Same(string(got), "\x00"+want))
+		})
+	}
+	awaitText(southDir, "Acme/Offer.xlsx", "first")
+	south.FolderRest()
+	south.Stop()
+	for dir, text := range map[string]string{northDir: "north", southDir: "south"} {
+		harness.NoError(t, os.WriteFile(filepath.Join(dir, "Acme/Offer.xlsx"), []byte("\x00"+text), 0o644))
+	}
+	south.Start().AwaitReady()
+	awaitBoth := func(client string) {
+		t.Helper()
+		awaitText(northDir, client+"/Offer (conflicted copy, south).xlsx", "south")
+		awaitText(southDir, client+"/Offer (conflicted copy, north).xlsx", "north")
+		awaitText(northDir, client+"/Offer.xlsx", "north")
+		awaitText(southDir, client+"/Offer.xlsx", "south")
+		north.FolderRest()
+		south.FolderRest()
+	}
+	awaitBoth("Acme")
+	harness.NoError(t, os.Rename(filepath.Join(northDir, "Acme"), filepath.Join(northDir, "Birch")))
+	awaitBoth("Birch")
+	harness.NoError(t, os.Mkdir(filepath.Join(southDir, "Cedar"), 0o755))
+	harness.NoError(t, os.Rename(filepath.Join(southDir, "Birch/Offer.xlsx"), filepath.Join(southDir, "Cedar/Offer.xlsx")))
+	awaitBoth("Cedar")
+}

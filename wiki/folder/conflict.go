@@ -36,6 +36,37 @@ func (c *compared) isSuperseded() bool {
 	return len(c.shown.versions) > 0 && !slices.ContainsFunc(c.baseline.Heads, isHead) && !slices.ContainsFunc(c.shown.versions, isInFile)
 }
 
+// preferVersionOf has the attachment of c shown in the version that a baseline, which may be nil, has. So each office keeps
+// its own version in its file, also through a rename.
+func (c *compared) preferVersionOf(n *baseline) {
+	if n == nil {
+		return
+	}
+	if i := slices.IndexFunc(c.shown.versions, conflictedCopy{Sum: n.Sum}.shows); i >= 0 {
+		c.shown.file, c.shown.from = c.shown.versions[i], []storage.Hash{c.shown.versions[i].Hash}
+	}
+}
+
+// saverOf returns the name of the node that has first saved the content of a version. A rename or a decision repeats that
+// content at another node.
+func (f *Folder) saverOf(v *page.FileVersion) string {
+	saver, git := v.Committer.Name, v.Path
+	for range maxRenames {
+		revisions, _ := f.cfg.Store.History(git, 0, maxRevisions) // the version's own node is good enough then
+		for _, r := range revisions {
+			if r.SHA256 == v.SHA256 {
+				saver = r.Committer.Name
+			}
+		}
+		i := slices.IndexFunc(revisions, func(r storage.Revision) bool { return r.From != nil })
+		if i < 0 {
+			break
+		}
+		git = revisions[i].From.Path
+	}
+	return saver
+}
+
 func (row conflictedCopy) shows(v *page.FileVersion) bool {
 	return v.Manifest != nil && v.Manifest.SHA256 == row.Sum
 }
@@ -180,8 +211,9 @@ func (f *Folder) createCopy(ctx context.Context, c *compared, v *page.FileVersio
 	if err := f.checkWritable(c.shown.git, v.Manifest); err != nil {
 		return nil, err
 	}
+	saver := f.saverOf(v)
 	for number := 1; row.file == ""; number++ {
-		file := copyName(c.baseline.File, v.Committer.Name, number)
+		file := copyName(c.baseline.File, saver, number)
 		if number > maxCopyNumber {
 			return nil, unfit("it has too many conflicted copies, such as %s; delete some", path.Base(file))
 		}
@@ -215,7 +247,7 @@ func (f *Folder) keepVersion(ctx context.Context, c *compared, kept int, replace
 	}
 	name, _ := page.FileOfPath(c.shown.git)
 	_, err = f.cfg.Pages.SaveFile(ctx, page.FileEdit{
-		Name: name, Manifest: v.Manifest, Base: base, Mode: page.Beside, Author: f.cfg.Author, Summary: "kept the version from " + v.Committer.Name,
+		Name: name, Manifest: v.Manifest, Base: base, Mode: page.Beside, Author: f.cfg.Author, Summary: "kept the version from " + f.saverOf(v),
 	})
 	f.changed()
 	return err
@@ -241,7 +273,9 @@ func (f *Folder) headsShowing(c *compared, files []conflictedCopy) (found []stor
 
 // giveWay drops the version whose file somebody has deleted. The version of the first copy takes its name. If all copies are
 // deleted too, so is the attachment. After a mass deletion, or if nobody could see all versions, the file comes back.
-func (f *Folder) giveWay(ctx context.Context, c *compared) error {
+// The result is a baseline that is not known, and says which version the file shall get.
+func (f *Folder) giveWay(ctx context.Context, c *compared) (*baseline, error) {
+	next := &baseline{File: c.baseline.File, Sum: c.baseline.Sum}
 	rows := f.copies.of(c.shown.git)
 	var deleted []conflictedCopy
 	kept, isAllSeen := -1, true
@@ -253,7 +287,7 @@ func (f *Folder) giveWay(ctx context.Context, c *compared) error {
 		}
 		d, err := f.locate(c.root, rows[i].file)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if !d.there {
 			deleted = append(deleted, rows[i])
@@ -262,15 +296,16 @@ func (f *Folder) giveWay(ctx context.Context, c *compared) error {
 		}
 	}
 	if err := f.forgetCopies(deleted); err != nil || f.isConfirmedGone(c.shown.git) {
-		return err
+		return next, err
 	}
 	if kept >= 0 {
-		return f.keepVersion(ctx, c, kept, append(deleted, conflictedCopy{Sum: c.shown.versions[kept].Manifest.SHA256}))
+		next.Sum = c.shown.versions[kept].Manifest.SHA256
+		return next, f.keepVersion(ctx, c, kept, append(deleted, conflictedCopy{Sum: next.Sum}))
 	}
 	if !isAllSeen || len(c.shown.versions) >= page.MaxShown {
-		return nil
+		return next, nil
 	}
-	return f.deletePage(ctx, c, c.shown.heads)
+	return nil, f.deletePage(ctx, c, c.shown.heads)
 }
 
 func (f *Folder) isErasedCopy(row conflictedCopy) bool {

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -167,7 +166,7 @@ func TestMassDeletionResolvesNothing(t *testing.T) {
 	removeAll(fileOf)
 	s.awaitQuestion(files)
 	s.sync.Confirm()
-	s.awaitStatus("the files come back", func(status folder.Status) bool { return status.Files == files+1 && status.Waiting == 0 })
+	s.awaitEntries(want...)
 	for i := range files {
 		s.awaitAttachment(page.FileName(fileOf(i)), "ours", "theirs")
 	}

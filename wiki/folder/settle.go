@@ -284,7 +284,7 @@ func (f *Folder) apply(ctx context.Context, c *compared) (err error) {
 	case deletePage:
 		err = f.deletePage(ctx, c, c.baseline.Heads)
 	case giveWay:
-		err = f.giveWay(ctx, c)
+		next, err = f.giveWay(ctx, c)
 	}
 	if err != nil {
 		return err

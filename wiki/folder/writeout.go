@@ -15,6 +15,12 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 	if c.disk.dir {
 		return nil, unfit("a folder has the same name; rename one of them")
 	}
+	old, err := f.pairing.predecessor(c)
+	if err != nil {
+		return nil, err
+	}
+	c.preferVersionOf(old.baseline)
+	c.preferVersionOf(c.baseline)
 	r, err := f.replacementFor(ctx, c)
 	if err != nil {
 		return nil, err
@@ -24,7 +30,7 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 		if isOpen, err = f.checkLock(c); err != nil {
 			return nil, err
 		}
-		if written, err = f.putFile(c, r); err != nil {
+		if written, err = f.putFile(c, old, r); err != nil {
 			return nil, err
 		}
 	}
@@ -54,12 +60,8 @@ func (f *Folder) replacementFor(ctx context.Context, c *compared) (r replacement
 	return r, err
 }
 
-// putFile writes the file of c, or takes it from its earlier name.
-func (f *Folder) putFile(c *compared, r replacement) (*diskFile, error) {
-	old, err := f.pairing.predecessor(c)
-	if err != nil {
-		return nil, err
-	}
+// putFile writes the file of c, or takes it from its predecessor old.
+func (f *Folder) putFile(c *compared, old filed, r replacement) (*diskFile, error) {
 	isMovable := f.isMovable(c, old, r.sum)
 	if v := c.shown.file; v != nil && !isMovable {
 		if err := f.checkWritable(c.shown.git, v.Manifest); err != nil {
