@@ -23,9 +23,9 @@ func TestCardSaysWhoHasAFileOpen(t *testing.T) {
 	dir := harness.SourceDir(t, "Budget.xlsx", "\x00first", "Money.md", "![[Budget.xlsx]]\n")
 	north := harness.NewNode(t, "north", "--folder", dir+"=Drive").Start().AwaitReady()
 	south := harness.NewNode(t, "south", "--join", north.Address).Start().AwaitReady()
-	awaitScreens := func(want string, isShown bool) {
+	awaitScreens := func(file, want string, isShown bool) {
 		t.Helper()
-		for _, address := range []string{"/Drive/Money", "/-/files/Drive/Budget.xlsx?history"} {
+		for _, address := range []string{"/Drive/Money", "/-/files/Drive/" + file + "?history"} {
 			timing.Eventually(t, address, func() error {
 				status, got, err := south.Do("GET", address, nil, nil)
 				if err == nil && (status != 200 || harness.Contains(got, want) != isShown) {
@@ -36,12 +36,14 @@ func TestCardSaysWhoHasAFileOpen(t *testing.T) {
 		}
 	}
 	south.AwaitFile("Drive/Budget.xlsx", []byte("\x00first"))
-	awaitScreens("has this open", false)
+	awaitScreens("Budget.xlsx", "has this open", false)
 	lock := filepath.Join(dir, ".~lock.Budget.xlsx#")
 	harness.NoError(t, os.WriteFile(lock, []byte(lockOfAnn), 0o644))
-	awaitScreens("Ann &lt;b&gt;Lee&lt;/b&gt; has this open, in north.", true)
+	awaitScreens("Budget.xlsx", "Ann &lt;b&gt;Lee&lt;/b&gt; has this open, in north.", true)
+	south.AsOperator("file", "mv", "Drive/Budget.xlsx", "Drive/Plan.xlsx")
+	awaitScreens("Plan.xlsx", "has this open, in north.", true)
 	north.Kill()
-	awaitScreens("has this open", false)
+	awaitScreens("Plan.xlsx", "has this open", false)
 }
 
 // TestKilledDriveLeavesFilesWhole kills a node at random moments, while another opens, saves and closes files.
@@ -149,4 +151,29 @@ func TestOfficesKeepTheirVersionsThroughRename(t *testing.T) {
 	harness.NoError(t, os.Mkdir(filepath.Join(southDir, "Cedar"), 0o755))
 	harness.NoError(t, os.Rename(filepath.Join(southDir, "Birch/Offer.xlsx"), filepath.Join(southDir, "Cedar/Offer.xlsx")))
 	awaitBoth("Cedar")
+}
+
+func TestSaveOfOpenFileFollowsIntoClosedFolder(t *testing.T) {
+	t.Parallel()
+	dir := harness.SourceDir(t, "Open/Pay.xlsx", "\x00first", "Open/.~lock.Pay.xlsx#", lockOfAnn)
+	n := harness.NewNode(t, "north", "--folder", dir+"=Drive").Start().AwaitReady().KeepOpen()
+	n.AwaitFile("Drive/Open/Pay.xlsx", []byte("\x00first"))
+	n.AddUser("ann", "admin")
+	n.Restrict("Drive/HR", "ann", "ann")
+	n.AsOperator("file", "mv", "Drive/Open/Pay.xlsx", "Drive/HR/Pay.xlsx", "--yes")
+	for _, text := range []string{"\x00second", "\x00third"} {
+		harness.NoError(t, os.WriteFile(filepath.Join(dir, "Open/Pay.xlsx"), []byte(text), 0o644))
+		timing.Eventually(t, "the save at the new name", func() error {
+			got, err := os.ReadFile(filepath.Join(dir, "HR/Pay.xlsx"))
+			return errors.Join(err, harness.Same(string(got), text))
+		})
+		if status, got, err := n.Do("GET", "/-/files/Drive/Open/Pay.xlsx", nil, nil); err != nil || harness.Contains(got, text) {
+			t.Errorf("a visitor got %d %q at the old name, want no save: %v", status, got, err)
+		}
+	}
+	harness.NoError(t, os.Remove(filepath.Join(dir, "Open/.~lock.Pay.xlsx#")))
+	timing.Eventually(t, "the old file goes", func() error {
+		entries, err := os.ReadDir(filepath.Join(dir, "Open"))
+		return errors.Join(err, harness.Same(len(entries), 0))
+	})
 }

@@ -43,7 +43,7 @@ func (n *Node) openTeam() (err error) {
 		DisplayName: pages.Byline, KnownOn: pages.KnownOn,
 		Announce: func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
-	t.claims = claim.New(claim.Config{Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindClaims), NameOf: n.member.NameOf, Logger: n.log})
+	t.claims = claim.New(claim.Config{Self: n.store.Node(), Wiki: claimWiki{pages}, Facts: n.facts(replicated.KindClaims), NameOf: n.member.NameOf, Logger: n.log})
 	n.onClose(func() error {
 		return errors.Join(t.comments.Close(), t.mentions.Close(), t.watches.Close(), t.settings.Close())
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
@@ -47,6 +48,20 @@ func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 		place.Via = append(place.Via, name)
 	}
 	return pageref.Place{Names: plain(place.Names), Deleted: plain(place.Deleted), Via: plain(place.Via)}, nil
+}
+
+// claimWiki finds files too, through their renames.
+type claimWiki struct{ *teamWiki }
+
+func (w claimWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
+	if !strings.HasPrefix(ref.Page, page.FilesFolder) {
+		return w.teamWiki.Locate(ref)
+	}
+	name, err := w.wiki.Pages.FileAfterRenames(ref.Commit)
+	if name == "" {
+		return pageref.At(ref.Page), err
+	}
+	return pageref.At(name.Shown()), nil
 }
 
 func (w *teamWiki) Widens(from, to string) bool { return w.wiki.Readers.Widens(from, to) }

@@ -63,6 +63,8 @@ type Folder struct {
 	// Conflicts counts its pages and attachments in conflict, and InConflict has their names.
 	Conflicts  int      `json:"conflicts,omitempty"`
 	InConflict []string `json:"-"`
+	// Guarded are the git paths of the files that are read-only, because they are open elsewhere.
+	Guarded []string `json:"-"`
 	// Unshared counts the open files of which other nodes are not told, because there are too many.
 	Unshared int `json:"-"`
 	// Withheld marks those of Unfit that hold secrets.

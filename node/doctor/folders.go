@@ -27,7 +27,11 @@ func (n *Node) folderFindings() (all []api.Finding) {
 		}
 		if s.Conflicts > 0 {
 			all = append(all, advise(api.LevelNote, about, "in conflict: "+words.List(api.Map(s.InConflict, withoutFilesFolder)),
-				"of an attachment and its conflicted copy, delete the one that you do not want. Resolve a page in the browser; see  erwik conflicts"))
+				"of an attachment and its conflicted copy, delete the one that you do not want. Without a copy, save it again or delete it. "+
+					"Resolve a page in the browser; see  erwik conflicts"))
+		}
+		if len(s.Guarded) > 0 {
+			all = append(all, advise(api.LevelOK, about, "read-only, because they are open elsewhere: "+words.List(s.Guarded), ""))
 		}
 		if s.Unshared > 0 {
 			all = append(all, advise(api.LevelNote, about, "other nodes do not know that these are open: "+words.Count(s.Unshared, "file"),

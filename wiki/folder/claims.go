@@ -136,7 +136,7 @@ func (c *claimer) step() (pause time.Duration, err error) {
 }
 
 // readLocks returns a claim for each synced file that a program has open, by its git path. It forgets the lock files that
-// count no more, and removes this node's notices that have lost their guards, as in a copied directory.
+// count no more, and lifts the guards that are not stored.
 func (c *claimer) readLocks(root *os.Root) map[string]api.Claim {
 	f := c.folder
 	c.mu.Lock()
@@ -147,7 +147,7 @@ func (c *claimer) readLocks(root *os.Root) map[string]api.Claim {
 	for _, lock := range slices.Sorted(maps.Keys(locks)) {
 		l, found := readLock(root, lock)
 		if l.writtenBy != "" {
-			f.guards.removeStrayNotice(root, lock)
+			_ = f.guards.liftStray(root, lock) // the next scan finds it again
 		}
 		if !found || l.isExpired || l.writtenBy != "" {
 			continue

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -141,6 +142,9 @@ func TestClaimedFileIsReadOnly(t *testing.T) {
 	s.upload(budget, "second")
 	s.awaitFile(budget, binary("second"))
 	s.awaitGuard()
+	if got, want := s.sync.Status().Guarded, []string{budget}; !slices.Equal(got, want) {
+		t.Errorf("got the guarded files %q, want %q", got, want)
+	}
 	s.awaitClaims(mesh) // the node's own lock file claims nothing
 	mesh.claim()
 	s.awaitMode(budget, 0o664)
@@ -157,6 +161,14 @@ func TestGuardEnds(t *testing.T) {
 		"at a stop": {func(s *shared, _ *claims) { s.close() }, budget, 0o664},
 		"after a crash": {func(s *shared, mesh *claims) {
 			s.must(s.sync.Crash())
+			mesh.claim()
+			s.open()
+		}, budget, 0o664},
+		"after a crash and a restore": {func(s *shared, mesh *claims) {
+			s.must(s.sync.Crash())
+			states, err := s.store.ReadState("folder-guards/")
+			s.must(err)
+			s.must(s.store.PutState(storage.State{Name: states[0].Name}))
 			mesh.claim()
 			s.open()
 		}, budget, 0o664},

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // While an attachment is in conflict, its file shows one version, and each other one lies beside it as a conflicted copy.
@@ -50,11 +51,11 @@ func (c *compared) preferVersionOf(n *baseline) {
 // saverOf returns the name of the node that has first saved the content of a version. A rename or a decision repeats that
 // content at another node.
 func (f *Folder) saverOf(v *page.FileVersion) string {
-	saver, git := v.Committer.Name, v.Path
+	saver, git, content := v.Committer.Name, v.Path, &diskFile{sum: v.Manifest.SHA256}
 	for range maxRenames {
-		revisions, _ := f.cfg.Store.History(git, 0, maxRevisions) // the version's own node is good enough then
+		revisions, _ := f.cfg.Store.History(git, 0, maxRevisions) // after an error, the version's own node is good enough
 		for _, r := range revisions {
-			if r.SHA256 == v.SHA256 {
+			if found, _ := content.findAmong(f.cfg.Store, []storage.Revision{r}); found != nil {
 				saver = r.Committer.Name
 			}
 		}
@@ -131,11 +132,24 @@ func (f *Folder) checkCopy(c *compared, row conflictedCopy) (isDeleted bool, err
 	case time.Since(row.goneAt) < restTime: // its file may be about to follow it
 		return false, &waitError{restTime - time.Since(row.goneAt)}
 	}
-	gone := f.copies.find(func(other conflictedCopy) bool { return !other.goneAt.IsZero() })
-	if !f.isMassDeletion(len(gone)) {
+	return f.isDropped(c.root, row)
+}
+
+// isDropped reports whether a copy that is gone has gone alone, or with few others. Otherwise all are written again.
+func (f *Folder) isDropped(root *os.Root, row conflictedCopy) (bool, error) {
+	f.counting.Lock() // or the last copies of a mass deletion would look few, while the first are forgotten
+	defer f.counting.Unlock()
+	if _, isKnown := f.copies.at(row.file); !isKnown {
+		return false, nil
+	}
+	isAbsent := func(other conflictedCopy) bool {
+		_, err := root.Lstat(other.file)
+		return other.Time != 0 && err != nil
+	}
+	if !f.isMassDeletion(len(f.copies.find(isAbsent))) {
 		return true, nil
 	}
-	paths, err := f.copies.forgetAbsent(c.root) // they are written again
+	paths, err := f.copies.forgetAbsent(root)
 	f.jobs.AddAll(paths, 0)
 	return false, err
 }
@@ -269,6 +283,22 @@ func (f *Folder) headsShowing(c *compared, files []conflictedCopy) (found []stor
 		}
 	}
 	return found, nil
+}
+
+// baseInConflict returns the heads that a save of the file of c replaces, while its attachment is in conflict: those with the
+// version that the file has shown. Whoever goes on working on a file that was deleted elsewhere has decided to keep it, so
+// the deletion is among them. A rename is not, since the version is about to follow that.
+func (f *Folder) baseInConflict(c *compared) ([]storage.Hash, error) {
+	base, err := f.headsShowing(c, []conflictedCopy{{Sum: c.baseline.Sum}})
+	if len(base) == 0 || err != nil {
+		return c.baseline.Heads, err
+	}
+	for _, v := range c.shown.versions {
+		if v.Manifest == nil && editkind.Of(v.Commit) != editkind.Move {
+			base = append(base, v.Hash)
+		}
+	}
+	return base, nil
 }
 
 // giveWay drops the version whose file somebody has deleted. The version of the first copy takes its name. If all copies are

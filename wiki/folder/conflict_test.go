@@ -66,6 +66,20 @@ func TestCopyHasTheModeOfItsFile(t *testing.T) {
 	}
 	s.must(os.Remove(s.path(second)))
 	s.awaitAttachment(budget, "ours", "theirs")
+	s.save(budget, "ours and the third")
+	s.awaitAttachment(budget, "ours and the third", "theirs")
+}
+
+func TestSecondSaveOverrulesDeletion(t *testing.T) {
+	t.Parallel()
+	s, first := shareBudget(t)
+	s.write(libreLock, lockText)
+	_, err := s.pages.SaveFile(t.Context(), page.FileEdit{Name: "Budget.xlsx", Delete: true, Base: []storage.Hash{first}})
+	s.must(err)
+	s.save("Budget.xlsx", "ours")
+	s.awaitAttachment("Budget.xlsx", "deleted", "ours")
+	s.save("Budget.xlsx", "ours again")
+	s.awaitAttachment("Budget.xlsx", "ours again")
 }
 
 func TestFolderWithNeitherVersionGetsBoth(t *testing.T) {
@@ -143,7 +157,7 @@ func TestConflictMovesWithItsDirectory(t *testing.T) {
 
 func TestMassDeletionResolvesNothing(t *testing.T) {
 	t.Parallel()
-	const files = 12
+	const files = 24
 	s := share(t, map[string]string{"Home.md": "home\n"})
 	fileOf := func(i int) string { return fmt.Sprintf("%02d.xlsx", i) }
 	copyOf := func(i int) string { return fmt.Sprintf("%02d (conflicted copy, e1).xlsx", i) }

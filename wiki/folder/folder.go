@@ -100,6 +100,7 @@ type Folder struct {
 
 	comparing sync.RWMutex // held for reading by each comparison
 	moving    sync.Mutex   // see checkReaders
+	counting  sync.Mutex   // see isDropped
 
 	marking sync.Mutex // guards marked and the marker; it is locked before mu
 	marked  marked
@@ -231,7 +232,7 @@ func (f *Folder) Status() Status {
 	}
 	s.Waiting += soon
 	s.InConflict, s.Unshared = api.Map(f.copies.inConflict(), shownName), f.claims.unshared()
-	s.Conflicts = len(s.InConflict)
+	s.Conflicts, s.Guarded = len(s.InConflict), f.guards.paths()
 	if f.cfg.Finish != nil {
 		s.Waiting = max(s.Waiting, f.unfinished.len())
 	}

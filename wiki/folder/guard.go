@@ -18,7 +18,7 @@ import (
 
 // A guard keeps people from editing a file that is open elsewhere. The file is read-only, which all programs obey, and has
 // a notice: a lock file from which LibreOffice shows who has it. Each guard is stored before it is set, so that the next
-// start undoes exactly what this node has done.
+// start undoes exactly what this node has done. The notice has the file's mode too, for a node that has lost its data.
 
 const writeBits fs.FileMode = 0o222
 
@@ -47,7 +47,7 @@ func openGuards(store *storage.Store, prefix string) (*guards, error) {
 func (g *guards) paths() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.Collect(maps.Keys(g.stored.rows))
+	return slices.Sorted(maps.Keys(g.stored.rows))
 }
 
 func (g *guards) has(git string) bool {
@@ -69,6 +69,9 @@ func (g *guards) set(root *os.Root, git, file string, claim api.Claim) error {
 	if err := g.undo(root, git, file); err != nil { // an earlier holder's, or one from before a crash
 		return err
 	}
+	if err := g.undoByNotice(root, libreLockOf(file)); err != nil {
+		return err
+	}
 	info, err := root.Lstat(file)
 	if err != nil || !info.Mode().IsRegular() {
 		return nil // its comparison deals with that
@@ -76,15 +79,15 @@ func (g *guards) set(root *os.Root, git, file string, claim api.Claim) error {
 	if err := g.stored.put(git, guard{File: file, Mode: info.Mode(), holder: holder}); err != nil {
 		return err
 	}
-	err = root.Chmod(file, info.Mode()&^writeBits)
-	return errors.Join(err, g.writeNotice(root, file, holder))
+	err = writeNotice(root, file, lockFile{holder: holder, writtenBy: g.node, mode: info.Mode()})
+	return errors.Join(err, root.Chmod(file, info.Mode()&^writeBits))
 }
 
 // writeNotice leaves the lock file of a program alone.
-func (g *guards) writeNotice(root *os.Root, file, holder string) error {
+func writeNotice(root *os.Root, file string, notice lockFile) error {
 	temp := path.Join(path.Dir(file), tempPrefix+rand.Text())
 	_, err := writeTemp(root, temp, 0o666, func(out *os.File) error {
-		_, err := out.Write(noticeText(holder, g.node, time.Now()))
+		_, err := out.Write(noticeText(notice, time.Now()))
 		return err
 	})
 	if err == nil {
@@ -132,22 +135,28 @@ func (g *guards) pause(git string) (resume func()) {
 	}
 }
 
-// undo gives the file at the path file its mode back, unless somebody has set another. The caller holds mu.
+// undo ends the guard of a git path, whose file lies at the path file. The caller holds mu.
 func (g *guards) undo(root *os.Root, git, file string) error {
 	old, found := g.stored.rows[git]
 	if !found {
 		return nil
 	}
-	info, err := root.Lstat(file)
-	if err == nil && info.Mode() != old.Mode && info.Mode() == old.Mode&^writeBits {
-		if err := root.Chmod(file, old.Mode); err != nil {
-			return err
-		}
+	if err := restoreMode(root, file, old.Mode); err != nil {
+		return err
 	}
 	if err := g.removeNotice(root, libreLockOf(old.File)); err != nil {
 		return err
 	}
 	return g.stored.delete(git)
+}
+
+// restoreMode gives a guarded file its permissions back, unless somebody has set others.
+func restoreMode(root *os.Root, file string, before fs.FileMode) error {
+	info, err := root.Lstat(file)
+	if err != nil || !info.Mode().IsRegular() || info.Mode().Perm() != before.Perm()&^writeBits || before&writeBits == 0 {
+		return nil
+	}
+	return root.Chmod(file, info.Mode()|before&writeBits)
 }
 
 // removeNotice removes the lock file at a path if this node has written it.
@@ -158,14 +167,28 @@ func (g *guards) removeNotice(root *os.Root, lock string) error {
 	return remove(root, lock)
 }
 
-// removeStrayNotice is removeNotice for a lock file that belongs to no guard.
-func (g *guards) removeStrayNotice(root *os.Root, lock string) {
+// liftStray ends the guard whose notice is at the path lock, if that guard is not stored: its directory was copied, or the
+// node was restored.
+func (g *guards) liftStray(root *os.Root, lock string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, guarded := range g.stored.rows {
 		if libreLockOf(guarded.File) == lock {
-			return
+			return nil
 		}
 	}
-	_ = g.removeNotice(root, lock) // the next scan finds it again
+	return g.undoByNotice(root, lock)
+}
+
+// undoByNotice leaves the notice of another node alone until it has expired, since two nodes may share a folder. The caller
+// holds mu.
+func (g *guards) undoByNotice(root *os.Root, lock string) error {
+	l, _ := readLock(root, lock)
+	if l.writtenBy == "" || l.writtenBy != g.node && !l.isExpired {
+		return nil
+	}
+	if err := restoreMode(root, lockedBy(root, lock)[0], l.mode); err != nil {
+		return err
+	}
+	return remove(root, lock)
 }

@@ -3,11 +3,13 @@ package folder
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -26,7 +28,8 @@ const (
 	libreSuffix     = "#"
 	microsoftPrefix = "~$"
 
-	// noticeMark begins the last field of a lock file that a node has written. The ID of the node follows.
+	// noticeMark begins the last field of a lock file that a node has written. The ID of the node follows, and after a
+	// space the mode that the file had, in octal.
 	noticeMark = "erwik-claim:"
 )
 
@@ -38,8 +41,9 @@ var wordEndings = []string{".doc", ".docx", ".docm", ".dot", ".dotx", ".dotm", "
 
 // lockFile is what a lock file says.
 type lockFile struct {
-	holder    string // unverified; may be empty
-	writtenBy string // the ID of the node whose notice this is; empty for the lock file of a program
+	holder    string      // unverified; may be empty
+	writtenBy string      // the ID of the node whose notice this is; empty for the lock file of a program
+	mode      fs.FileMode // of a notice: that of its file before the guard
 	isExpired bool
 }
 
@@ -168,16 +172,18 @@ func parseLibreLock(content string) lockFile {
 	if l.holder == "" {
 		l.holder = fields[1]
 	}
-	if node, isNotice := strings.CutPrefix(fields[4], noticeMark); isNotice {
-		l.writtenBy = node
+	if rest, isNotice := strings.CutPrefix(fields[4], noticeMark); isNotice {
+		node, octal, _ := strings.Cut(rest, " ")
+		mode, _ := strconv.ParseUint(octal, 8, 9) // a damaged one fits no file
+		l.writtenBy, l.mode = node, fs.FileMode(mode)
 	}
 	return l
 }
 
-// noticeText returns the content of a lock file by which the node with the ID node tells LibreOffice who has a file open.
-func noticeText(holder, node string, since time.Time) []byte {
-	holder = strings.NewReplacer(`\`, `\\`, ",", `\,`, ";", `\;`).Replace(holder)
-	return []byte(holder + ",,erwik," + since.Format("02.01.2006 15:04") + "," + noticeMark + node + ";")
+// noticeText returns the content of a lock file by which a node tells LibreOffice who has a file open.
+func noticeText(l lockFile, since time.Time) []byte {
+	holder := strings.NewReplacer(`\`, `\\`, ",", `\,`, ";", `\;`).Replace(l.holder)
+	return fmt.Appendf(nil, "%s,,erwik,%s,%s%s %o;", holder, since.Format("02.01.2006 15:04"), noticeMark, l.writtenBy, uint32(l.mode.Perm()))
 }
 
 // parseMicrosoftLock returns the user's name. Its length has two bytes, and its letters are UTF-16. Both follow a copy of

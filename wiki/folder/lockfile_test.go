@@ -19,6 +19,7 @@ func ownerFile(name string, at int) []byte {
 }
 
 func TestParseLock(t *testing.T) {
+	notice := lockFile{holder: `a,b;c\`, writtenBy: "id", mode: 0o664}
 	for _, c := range []struct {
 		name    string
 		content []byte
@@ -27,7 +28,7 @@ func TestParseLock(t *testing.T) {
 		{".~lock.a.ods#", []byte(`Lee\, Ann,ann,desk,09.01.2027 12:00,file:///home/ann;`), lockFile{holder: "Lee, Ann"}},
 		{".~lock.a.ods#", []byte(` ,ann,desk,09.01.2027 12:00,file:///home/ann;`), lockFile{holder: "ann"}},
 		{".~lock.a.ods#", []byte(`Ann,an`), lockFile{}},
-		{".~lock.a.ods#", noticeText(`a,b;c\`, "id", time.Now()), lockFile{holder: `a,b;c\`, writtenBy: "id"}},
+		{".~lock.a.ods#", noticeText(notice, time.Now()), notice},
 		{"~$a.xlsx", ownerFile("王芳", 55), lockFile{holder: "王芳"}},
 		{"~$a.docx", ownerFile("Jürgen", 54), lockFile{holder: "Jürgen"}},
 		{"~$a.docx", ownerFile("Jürgen", 54)[:60], lockFile{}},
@@ -57,7 +58,7 @@ func FuzzParseLock(f *testing.F) {
 		for _, name := range []string{".~lock.a.ods#", "~$a.xlsx", "~$a.docx"} {
 			parseLock(name, []byte(text))
 		}
-		if got := parseLock(".~lock.a.ods#", noticeText(text, "id", time.Now())); got.writtenBy != "id" {
+		if got := parseLock(".~lock.a.ods#", noticeText(lockFile{holder: text, writtenBy: "id"}, time.Now())); got.writtenBy != "id" {
 			t.Errorf("a notice for %q: got the node %q, want id", text, got.writtenBy)
 		}
 	})

@@ -63,6 +63,42 @@ func (f *Folder) holdMove(old filed, c *compared) {
 	f.baselines.set(old.git, &held)
 }
 
+// closedSuccessor returns the git path to which the attachment of c was moved while its file stayed, as for an open
+// program, if fewer people can read it there. A save under the old name would show them all of it again. The result is ""
+// otherwise, and an error if this folder may not save at the new place.
+func (f *Folder) closedSuccessor(c *compared) (string, error) {
+	if c.shown.live || !c.baseline.known() {
+		return "", nil
+	}
+	next := f.pairing.successor(c.shown)
+	plan, err := f.cfg.Readers.Plan()
+	if next == "" || err != nil || !plan.Narrows(shownName(c.shown.git), shownName(next)) {
+		return "", err
+	}
+	if _, isInside := f.names.file(next); !isInside || plan.Widens(shownName(c.shown.git), shownName(next)) {
+		return "", &unfitError{why: "it was moved to where other people can read it", advice: "upload your version there in the wiki, and delete the file"}
+	}
+	return next, nil
+}
+
+// saveAtSuccessor saves the edit e of the file of c under the git path to, on the revision there that the file has shown.
+// The old name keeps its heads, so the file is removed when its program has closed it.
+func (f *Folder) saveAtSuccessor(ctx context.Context, c *compared, e page.FileEdit, to string, isStale bool) (page.Saved, error) {
+	revisions, err := f.cfg.Store.History(to, 0, maxRevisions)
+	if err != nil {
+		return page.Saved{}, err
+	}
+	if e.Base, err = (&diskFile{sum: c.baseline.Sum}).findAmong(f.cfg.Store, revisions); err != nil {
+		return page.Saved{}, err
+	}
+	if isStale {
+		e.Base, e.Summary = nil, staleSummary
+	}
+	e.Name, _ = page.FileOfPath(to)
+	_, err = f.cfg.Pages.SaveFile(ctx, e)
+	return page.Saved{Heads: c.baseline.Heads, Unchanged: true}, err
+}
+
 // lacksDir reports whether the directory for a folder of the wiki is gone.
 func (f *Folder) lacksDir(root *os.Root, folder string) (bool, error) {
 	file, inside := f.names.file(page.Name(folder).Path())

@@ -233,6 +233,16 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 	if err != nil {
 		return page.Saved{}, err
 	}
+	if to, err := f.closedSuccessor(c); err != nil {
+		return page.Saved{}, err
+	} else if to != "" {
+		return f.saveAtSuccessor(ctx, c, e, to, stale)
+	}
+	if c.shown.conflict && c.baseline.known() {
+		if e.Base, err = f.baseInConflict(c); err != nil {
+			return page.Saved{}, err
+		}
+	}
 	if stale { // a sibling conflicts, and is not mistaken for an unrelated upload
 		missed, err := f.cfg.Store.Commit(c.baseline.Heads[0])
 		if err != nil {

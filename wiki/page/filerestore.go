@@ -105,6 +105,22 @@ func (s *Service) lastArrival(c *storage.Commit) (*storage.Commit, error) {
 	return nil, fmt.Errorf("find file %q: it was renamed more than %d times", c.Path, maxMoves)
 }
 
+// FileAfterRenames returns the name that a revision's file has now. It is "" if the revision is not at this node.
+func (s *Service) FileAfterRenames(revision storage.Hash) (FileName, error) {
+	c, err := s.store.Commit(revision)
+	if errors.Is(err, storage.ErrNotFound) {
+		return "", nil
+	}
+	if err == nil {
+		c, err = s.lastArrival(c)
+	}
+	if err != nil {
+		return "", err
+	}
+	name, _ := FileOfPath(c.Path)
+	return name, nil
+}
+
 // fileExistsError refuses to restore a file under name, because it stands there, or has gone on to another name.
 type fileExistsError struct{ name, present FileName }
 

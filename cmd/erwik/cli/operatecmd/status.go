@@ -26,6 +26,8 @@ func folderState(s api.Folder) string {
 		return "vanished: " + words.Count(s.Gone, "file") + "; see  erwik doctor"
 	case s.Held != "":
 		return "not synced; see  erwik doctor"
+	case s.Conflicts > 0 && s.OneSide > 0:
+		return "in conflict: " + words.Count(s.Conflicts, "file") + ", not synced: " + words.Count(s.OneSide, "file") + "; see  erwik doctor"
 	case s.Conflicts > 0:
 		return "in conflict: " + words.Count(s.Conflicts, "file") + "; see  erwik conflicts"
 	case s.Waiting > 0:
