@@ -50,11 +50,12 @@ type TableSource struct {
 }
 
 // noteTable records the source of a pages block. It stands behind its key, or as the only item of a list below it.
+// It also records the links in the block's conditions, so that a rename rewrites them like those in the rows.
 func (s *renderState) noteTable(n *ast.FencedCodeBlock, source []byte) {
 	if s.outline == nil || string(n.Language(source)) != pagesLanguage {
 		return
 	}
-	afterKey := false
+	key, hasSource := "", false
 	for _, segment := range n.Lines().Sliced(0, n.Lines().Len()) {
 		line := bytes.TrimSpace(source[segment.Start:segment.Stop])
 		value, isItem := bytes.CutPrefix(line, []byte("- "))
@@ -62,14 +63,27 @@ func (s *renderState) noteTable(n *ast.FencedCodeBlock, source []byte) {
 			continue
 		}
 		if !isItem {
-			var key []byte
-			key, value, _ = bytes.Cut(line, []byte(":"))
-			afterKey = bytes.EqualFold(bytes.TrimSpace(key), []byte("in"))
+			if name, rest, hasKey := bytes.Cut(line, []byte(":")); hasKey && !bytes.ContainsAny(name, "=<>") {
+				key, value = strings.ToLower(string(bytes.TrimSpace(name))), rest
+			}
 		}
-		if value = bytes.TrimSpace(value); afterKey && len(value) > 0 {
-			start := cap(source) - cap(value)
-			s.outline.Tables = append(s.outline.Tables, TableSource{Written: string(value), Start: s.offset + start})
-			return
+		value = bytes.TrimSpace(value)
+		start := s.offset + cap(source) - cap(value)
+		switch {
+		case key == "in" && len(value) > 0 && !hasSource:
+			s.outline.Tables, hasSource = append(s.outline.Tables, TableSource{Written: string(value), Start: start}), true
+		case key == "where":
+			s.noteConditions(value, start)
+		}
+	}
+}
+
+// noteConditions records the wikilinks in a line of conditions, which begins at start in the text.
+func (s *renderState) noteConditions(line []byte, start int) {
+	for _, at := range propertyLink.FindAllSubmatchIndex(line, maxValues) {
+		if isWikilink := at[2] >= 0; isWikilink {
+			s.budget.spend(costLink)
+			s.outline.Links = append(s.outline.Links, wikiReference(string(line[at[2]:at[3]]), start+at[2]))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func propertiesOf(f property.FrontMatter) (p Properties) {
 	for _, found := range f.All {
 		p.All = append(p.All, Property{found.Name, found.Values})
 		if isTags(found.Name) {
-			p.Tags = append(p.Tags, splitTags(strings.Join(found.Values, ","))...)
+			p.Tags = append(p.Tags, tagsOf(found)...)
 		} else if name := strings.ToLower(found.Name); name == "alias" || name == "aliases" {
 			p.Aliases = append(p.Aliases, found.Values...)
 		}
@@ -60,6 +60,18 @@ func (o *Outline) FrontMatter() property.FrontMatter { return o.frontMatter }
 // isTags reports whether a property lists tags.
 func isTags(name string) bool {
 	return strings.EqualFold(name, "tag") || strings.EqualFold(name, "tags")
+}
+
+// tagsOf returns the tags that a property lists. An item of a list is one tag, also with spaces, as site generators have it.
+func tagsOf(p property.Property) (tags []string) {
+	for _, value := range p.Values {
+		if p.IsList && !strings.Contains(value, ",") && !strings.Contains(value, " #") {
+			tags = append(tags, strings.TrimPrefix(strings.Join(strings.Fields(value), " "), "#"))
+		} else {
+			tags = append(tags, splitTags(value)...)
+		}
+	}
+	return tags
 }
 
 // splitTags splits a value with several tags, "a, b" or "#a #b".

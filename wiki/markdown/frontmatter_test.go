@@ -27,3 +27,24 @@ func TestOutlineHasThePropertiesThatThePageShows(t *testing.T) {
 		}
 	}
 }
+
+func TestTagsAndLinksOfConditions(t *testing.T) {
+	for text, want := range map[string]string{
+		"---\ntags: [edge case, \"#a #b\", \"c, d\", \"#e\"]\n---\n": `["edge case" "a" "b" "c" "d" "e"] []`,
+		"---\ntags: a b\n---\n": `["a" "b"] []`,
+		"```pages\nin: [[Clients]]\nwhere: [a = [[Acme]],\n  b = [[Due: May|x]]]\nshow: [[No]]\n```\n": `[] ["Acme" "Due: May"]`,
+		"> ```pages\n> where:\n>   - a != [[Acme]]\n> ```\n\n```\nwhere: a = [[Code]]\n```\n":          `[] ["Acme"]`,
+	} {
+		o, err := New().Outline(t.Context(), []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var links []string
+		for _, l := range o.Links {
+			links = append(links, text[l.Start:l.End]+o.Context(l))
+		}
+		if got := fmt.Sprintf("%q %q", o.Tags(), links); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}

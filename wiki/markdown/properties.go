@@ -77,7 +77,7 @@ func (s *renderState) propertyLists(all property.FrontMatter) (shown, technical 
 func (s *renderState) propertyValues(p property.Property) string {
 	var shown []string
 	if isTags(p.Name) {
-		for _, tag := range distinct(splitTags(strings.Join(p.Values, ","))) {
+		for _, tag := range distinct(tagsOf(p)) {
 			shown = append(shown, `<a href="`+html.EscapeString(TagURL(tag))+`" class="tag">#`+html.EscapeString(tag)+"</a>")
 		}
 		return strings.Join(shown, " ")

@@ -43,8 +43,8 @@ func (l *links) pageOf(target string, from page.Name) string {
 	return name
 }
 
-// wasCalled reports whether a folded text is an old name of a page, or the end of one. A rename rewrites the links in
-// properties, but not those in conditions, and only a whole old name leads on by itself.
+// wasCalled reports whether a folded text is an old name of a page, or the end of one. A rename rewrites no plain words,
+// and no condition of a script, and only a whole old name leads on by itself.
 func (l *links) wasCalled(name, text string) bool {
 	old, isKnown := l.oldNames[name]
 	if !isKnown && l.err == nil {

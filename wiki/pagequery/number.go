@@ -158,16 +158,20 @@ func keepDigit(r rune) rune {
 // powerOf splits what follows the digits into a power of ten, as in "3k" and "2 Mio. €", and the rest. Letters that are
 // also units count only if a factor is likely.
 func powerOf(suffix string, isLikely bool) (power int, unit string) {
+	for _, factor := range []struct {
+		word  string
+		power int
+	}{{"万亿", 12}, {"万", 4}, {"亿", 8}} { // no space stands before the unit, as in 3万元
+		if rest, found := strings.CutPrefix(suffix, factor.word); found {
+			return factor.power, strings.TrimSpace(rest)
+		}
+	}
 	word, rest, _ := strings.Cut(suffix, " ")
 	switch word = strings.TrimSuffix(word, "."); {
 	case word == "k", word == "K":
 		return 3, rest
-	case word == "万":
-		return 4, rest
 	case word == "M", word == "Mio", word == "million", word == "m" && isLikely:
 		return 6, rest
-	case word == "亿":
-		return 8, rest
 	case word == "bn", word == "Mrd", word == "billion", (word == "B" || word == "b" || word == "G") && isLikely:
 		return 9, rest
 	}

@@ -22,6 +22,7 @@ var families = []family{
 	{
 		"ns": 1, "μs": 1e3, "ms": 1e6, "s": aSecond, "sec": aSecond, "second": aSecond, "m": 60 * aSecond, "min": 60 * aSecond, "minute": 60 * aSecond,
 		"h": anHour, "hr": anHour, "hour": anHour, "d": aDay, "day": aDay, "week": 7 * aDay, "month": aYear / 12, "year": aYear,
+		"秒": aSecond, "分钟": 60 * aSecond, "小时": anHour, "天": aDay, "周": 7 * aDay, "个月": aYear / 12, "年": aYear,
 	},
 	{"mm": 1, "cm": 10, "m": 1e3, "km": 1e6},
 	{"mg": 1, "g": 1e3, "kg": 1e6, "t": 1e9},

@@ -2,11 +2,13 @@ package property
 
 import (
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/lib/clip"
 )
 
 // docs/reference/limits.md lists these limits of a [Summary].
@@ -57,10 +59,10 @@ func (f FrontMatter) Summary() Summary {
 // packValues joins the values that are not blank, as far as they fit into room bytes.
 func packValues(values []string, room int) (packed string, isWhole bool) {
 	var b strings.Builder
-	for _, value := range values {
+	for _, value := range withLinksApart(values) {
 		value = oneLine(value)
 		if len(value) > maxKeptValue {
-			value = strings.ToValidUTF8(value[:maxKeptValue], "") + "…"
+			value = clip.To(value, maxKeptValue) + "…"
 		}
 		if value == "" {
 			continue
@@ -72,6 +74,20 @@ func packValues(values []string, room int) (packed string, isWhole bool) {
 	}
 	return b.String(), true
 }
+
+// withLinksApart splits each value that is nothing but several links, as in "[[Acme]], [[Beta]]".
+func withLinksApart(values []string) (all []string) {
+	for _, value := range values {
+		if strings.Count(value, "[[") > 1 && strings.Trim(wikilink.ReplaceAllString(value, ""), ",;，、 ") == "" {
+			all = append(all, wikilink.FindAllString(value, -1)...)
+		} else {
+			all = append(all, value)
+		}
+	}
+	return all
+}
+
+var wikilink = regexp.MustCompile(`\[\[[^\[\]]+\]\]`)
 
 func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }), " ")

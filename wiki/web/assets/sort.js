@@ -9,7 +9,7 @@ const zone = /^\(?(?:UTC|GMT)?([-+])(\d\d?):?(\d\d)?\)?$/i;
 const yearLast = /^(\d\d?)([./-]) ?(\d\d?)\2 ?(\d{4}|\d\d)$/;
 
 /** @type {Record<string, number>} */
-const factors = { k: 1e3, K: 1e3, m: 1e6, M: 1e6, Mio: 1e6, million: 1e6, B: 1e9, G: 1e9, bn: 1e9, Mrd: 1e9, billion: 1e9, 万: 1e4, 亿: 1e8 };
+const factors = { k: 1e3, K: 1e3, m: 1e6, M: 1e6, Mio: 1e6, million: 1e6, B: 1e9, G: 1e9, bn: 1e9, Mrd: 1e9, billion: 1e9, 万: 1e4, 亿: 1e8, 万亿: 1e12 };
 
 /** @type {Record<string, number>[]} Units that can be compared. A column uses the family that fits most of its cells. */
 const unitFamilies = [
@@ -17,6 +17,7 @@ const unitFamilies = [
   {
     ns: 1e-9, μs: 1e-6, ms: 1e-3, s: 1, sec: 1, second: 1, m: 60, min: 60, minute: 60,
     h: 3600, hr: 3600, hour: 3600, d: 86400, day: 86400, week: 604800, month: 2629800, year: 31557600,
+    秒: 1, 分钟: 60, 小时: 3600, 天: 86400, 周: 604800, 个月: 2629800, 年: 31557600,
   },
   { mm: 1e-3, cm: 1e-2, m: 1, km: 1e3 },
   { mg: 1e-3, g: 1, kg: 1e3, t: 1e6 },
@@ -24,7 +25,7 @@ const unitFamilies = [
 
 /** scaleIn returns what a unit is worth in a family, or 0. @param {Record<string, number>} family @param {string} typed */
 function scaleIn(family, typed) {
-  const unit = family === factors ? typed : typed.toLowerCase().replace(/(?<=..)s$/, "");
+  const unit = family === factors ? typed.replace(/^(万亿|万|亿).*/, "$1") : typed.toLowerCase().replace(/(?<=..)s$/, "");
   return Object.hasOwn(family, unit) ? family[unit] : 0;
 }
 
