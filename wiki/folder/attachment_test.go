@@ -53,9 +53,14 @@ func (s *shared) renameFile(from, to page.FileName, summary string) {
 // save writes a file that has rested already, and gives it its name in one step.
 func (s *shared) save(file, text string) {
 	s.t.Helper()
+	s.saveAged(file, text, time.Minute)
+}
+
+func (s *shared) saveAged(file, text string, age time.Duration) {
+	s.t.Helper()
 	temp := filepath.Join(s.t.TempDir(), "saved")
 	s.must(os.WriteFile(temp, []byte(binary(text)), 0o644))
-	s.must(os.Chtimes(temp, time.Time{}, time.Now().Add(-time.Minute)))
+	s.must(os.Chtimes(temp, time.Time{}, time.Now().Add(-age)))
 	s.must(os.MkdirAll(filepath.Dir(s.path(file)), 0o777))
 	s.must(os.Rename(temp, s.path(file)))
 }

@@ -40,14 +40,14 @@ func TestBackupDoesNotTakeTheHistory(t *testing.T) {
 	s.write(budgetLock, lockText)
 	s.awaitClaims(mesh, "Ann Lee: -/files/"+budget)
 	s.must(os.Rename(s.path(budget), s.path("Money/Budget.bak")))
-	s.save("Money/A1B2C3D4", "second")
-	s.age("Money/A1B2C3D4", 3*time.Second)
+	s.saveAged("Money/A1B2C3D4", "second", 3*time.Second)
 	s.write("Later.md", "later\n")
 	s.awaitPage("Later", "later\n")
 	s.must(os.Rename(s.path("Money/A1B2C3D4"), s.path(budget)))
 	s.awaitAttachment(budget, "second")
 	s.awaitAttachment("Money/Budget.bak", "first")
 	s.wantFileRevisions(budget, 2)
+	s.wantFileRevisions("Money/A1B2C3D4", 0)
 }
 
 func TestRecycleBinsAndLocksStayOut(t *testing.T) {
