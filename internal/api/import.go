@@ -5,6 +5,10 @@ import "time"
 // MaxImportItems is the number of items in one [ImportRequest].
 const MaxImportItems = 256
 
+// LocatingBase begins an entry of [ImportOptions.Base] that only says which page or file an item is, because it is
+// uncertain from which of its versions the item is derived. Earlier releases ignore such an entry.
+const LocatingBase = "of:"
+
 // ImportOptions apply to all items of an import.
 type ImportOptions struct {
 	// Source is any string that is the same whenever the same folder is imported.
@@ -13,7 +17,8 @@ type ImportOptions struct {
 	Related []string `json:"related,omitempty"`
 	// Unrelated says that the earlier imports with this Source were of another folder. The items replace none of them.
 	Unrelated bool `json:"unrelated,omitempty"`
-	// Base lists commits, by their first digits, from which the items are known to be derived.
+	// Base lists commits, by their first digits, from which the items are known to be derived. A whole hash also
+	// says that the item with the name which that commit has is its page or file, wherever that has moved since.
 	Base      []string `json:"base,omitempty"`
 	Overwrite bool     `json:"overwrite,omitempty"`
 	DryRun    bool     `json:"dry_run,omitempty"`

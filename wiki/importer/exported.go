@@ -129,16 +129,21 @@ func (x *folderExport) Enter(files []string) {
 		case e.Gone && x.isUnchanged(file, e):
 			x.gone.Add(file)
 		default:
-			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file, Base: baseOf(e)}, e.Kind == manifest.Attachment)
+			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file, Base: x.baseOf(e)}, e.Kind == manifest.Attachment)
 			x.inv.Pin(file)
 		}
 	}
 }
 
-// baseOf returns the commit of which a changed file is an edit. It is "" if the export had several to choose from.
-func baseOf(e manifest.Entry) string {
-	if len(e.Heads) != 1 {
+// baseOf returns the entry of [api.ImportOptions.Base] for the commit of which a changed file is an edit, or "".
+func (x *folderExport) baseOf(e manifest.Entry) string {
+	// The node pairs commits and items by name. In the folder that receives the import, this name is another file's.
+	isMistakable := x.inv.Prefix != "" && strings.HasPrefix(e.Name, x.inv.Prefix)
+	switch {
+	case len(e.Heads) == 0, isMistakable:
 		return ""
+	case len(e.Heads) > 1: // the manifest does not say which of them the file has
+		return api.LocatingBase + e.Heads[0].String()
 	}
 	return e.Heads[0].String()
 }

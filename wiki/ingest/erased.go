@@ -11,9 +11,10 @@ import (
 // What a result says about erasures. Clients know an erased item by the outcome of a deleted page with a detail, so no
 // other result may have both.
 const (
-	detailErased    = "skipped, because this version was erased in the wiki"
-	detailDerived   = "skipped, because it may hold what was erased in the wiki. Remove that from the source, then import it with --overwrite"
-	detailRevisions = "the revisions that were erased in the wiki are skipped"
+	detailErased     = "skipped, because this version was erased in the wiki"
+	detailDerived    = "skipped, because it may hold what was erased in the wiki. Remove that from the source, then import it with --overwrite"
+	detailPageErased = "skipped, because what had this name at the export was erased in the wiki"
+	detailRevisions  = "the revisions that were erased in the wiki are skipped"
 )
 
 // planErased returns the plan that keeps an item from bringing erased content back, or nil if it cannot. Its outcome

@@ -50,10 +50,14 @@ func (b *Batch) Apply(ctx context.Context, items []api.ImportItem) ([]api.Import
 
 // attempt plans all items, and saves them atomically.
 func (b *Batch) attempt(ctx context.Context, items []api.ImportItem) ([]api.ImportResult, error) {
+	exported, err := b.readExported()
+	if err != nil {
+		return nil, err
+	}
 	results := make([]api.ImportResult, len(items))
 	var drafts []storage.Draft
 	for i, item := range items {
-		p, err := b.plan(ctx, item)
+		p, err := b.plan(ctx, item, exported)
 		if err != nil {
 			return nil, fmt.Errorf("import %q: %w", item.Path, err)
 		}

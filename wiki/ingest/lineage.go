@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/wiki/merge/similar"
 )
@@ -59,12 +58,8 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 			return l, err
 		}
 	}
-	isStated := func(r *revision) bool {
-		hash := r.Hash.String()
-		return slices.ContainsFunc(b.Options.Base, func(digits string) bool { return digits != "" && strings.HasPrefix(hash, digits) })
-	}
 	own := func(r *revision) bool {
-		return r.Import == in.draft.Import || in.First != "" && r.Import != "" && !r.isMarked() || isStated(r)
+		return r.Import == in.draft.Import || in.First != "" && r.Import != "" && !r.isMarked() || b.isStated(in, r)
 	}
 	history, err := b.history(ctx, t.path, own)
 	if err != nil || len(history) == 0 {
@@ -77,7 +72,7 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 		return lineage{erased: true}, nil
 	}
 	if own(history[0]) {
-		l.last, l.stated = history[0], isStated(history[0])
+		l.last, l.stated = history[0], b.isStated(in, history[0])
 	}
 	if i := slices.IndexFunc(history, func(r *revision) bool { return r.content == in.content }); i >= 0 && !in.Deleted {
 		if l.known = true; !own(history[0]) {

@@ -30,9 +30,10 @@ func failure(item api.ImportItem, err error) *plan {
 // incoming is a valid item.
 type incoming struct {
 	api.ImportItem
-	record  page.Record
-	draft   storage.Draft
-	content string // as in target
+	record   page.Record
+	draft    storage.Draft
+	content  string     // as in target
+	exported []exported // the versions that the request names for it
 }
 
 func (in *incoming) isFile() bool { return in.SHA256 != "" }
@@ -61,19 +62,20 @@ func (b *Batch) validate(item api.ImportItem) (in *incoming, err error) {
 	return in, err
 }
 
-func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
+func (b *Batch) plan(ctx context.Context, item api.ImportItem, exported map[string][]exported) (*plan, error) {
 	in, err := b.validate(item)
 	if err != nil {
 		return failure(item, err), nil
 	}
-	var t *target
-	if in.isFile() {
-		t, err = b.fileTarget(in.record.File)
-	} else {
-		t, err = b.pageTarget(ctx, in.record.Name, in.First)
+	if in.First == "" { // a history finds its page by its own revisions
+		in.exported = exported[in.draft.Path]
 	}
+	t, err := b.findTarget(ctx, in)
 	if err != nil {
 		return nil, err
+	}
+	if t == nil {
+		return b.planLost(in)
 	}
 	if !in.isFile() && !in.Deleted && in.content != t.content {
 		if err := rename.CheckOne(b.Readers, string(in.record.Name), t.name); err != nil { // the wiki has renamed the page
@@ -101,6 +103,11 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 		err = b.compare(ctx, p, in, t)
 	default:
 		err = b.reconcile(ctx, p, in, t)
+	}
+	if p.version != nil && len(in.exported) > 0 {
+		if refusal := b.checkExported(in, t); refusal != nil {
+			return failure(item, refusal), err
+		}
 	}
 	if p.version != nil && !t.live {
 		name, _ := page.ShownPath(t.path)

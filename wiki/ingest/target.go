@@ -26,6 +26,22 @@ func (t *target) parents() []storage.Hash {
 	return slices.Clone(t.heads[:min(len(t.heads), storage.MaxParents-1)])
 }
 
+// findTarget returns where in arrives. It is nil if in is of an export, and its page or file is out of reach.
+func (b *Batch) findTarget(ctx context.Context, in *incoming) (*target, error) {
+	if len(in.exported) > 0 {
+		return b.exportedTarget(ctx, in)
+	}
+	return b.namedTarget(ctx, in)
+}
+
+// namedTarget returns the page or file to which the name of in leads.
+func (b *Batch) namedTarget(ctx context.Context, in *incoming) (*target, error) {
+	if in.isFile() {
+		return b.fileTarget(in.record.File)
+	}
+	return b.pageTarget(ctx, in.record.Name, in.First)
+}
+
 // fileTarget follows a file that the wiki has renamed, mostly along with its page. Otherwise --overwrite would bring it
 // back under the old name, outside the rule of that page. A new version does not follow to further readers.
 func (b *Batch) fileTarget(name page.FileName) (*target, error) {
@@ -33,6 +49,10 @@ func (b *Batch) fileTarget(name page.FileName) (*target, error) {
 	if to != "" && b.Readers.MayWrite(to) && !b.Readers.Widens(name.Shown(), to) {
 		name = page.FileName(strings.TrimPrefix(to, page.FilesFolder))
 	}
+	return b.fileAt(name)
+}
+
+func (b *Batch) fileAt(name page.FileName) (*target, error) {
 	f, err := b.Pages.File(name)
 	if err != nil {
 		return nil, err
@@ -73,7 +93,11 @@ func (b *Batch) pageTarget(ctx context.Context, name page.Name, first string) (*
 			return nil, err
 		}
 	}
-	return &target{name: string(p.Name), path: p.Name.Path(), heads: p.Heads, live: p.Live, conflict: p.Conflict, content: string(p.Text), vacant: vacant}, nil
+	return targetOf(p, vacant), nil
+}
+
+func targetOf(p *page.Page, vacant bool) *target {
+	return &target{name: string(p.Name), path: p.Name.Path(), heads: p.Heads, live: p.Live, conflict: p.Conflict, content: string(p.Text), vacant: vacant}
 }
 
 // movedAway reports whether the wiki has renamed the page that has the imported revision first, and to which names.

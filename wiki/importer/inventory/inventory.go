@@ -83,7 +83,7 @@ type Item struct {
 	Name, File string
 	Sum        string // SHA-256 of an attachment; empty for a page
 	Size       int64  // of an attachment
-	Base       string // the commit from which an export has written the file, or ""
+	Base       string // the commit from which an export has written the file, as in [api.ImportOptions.Base], or ""
 }
 
 // New returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.

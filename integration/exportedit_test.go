@@ -1,0 +1,87 @@
+package integration
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+// runAs runs a command at n with a user's token, and demands that it ends with status.
+func runAs(n *harness.Node, token string, status int, args ...string) string {
+	n.T.Helper()
+	cmd := exec.Command(harness.Binary(), append(args, "--node", "http://"+n.Address)...)
+	cmd.Env = append(os.Environ(), "ERWIK_EDIT_TOKEN="+token)
+	out, err := cmd.CombinedOutput()
+	if got := harness.ExitStatus(err); got != status {
+		n.T.Fatalf("erwik %v: got the status %d, want %d:\n%s", args, got, status, out)
+	}
+	return string(out)
+}
+
+// editExport gives each of files in dir the content text.
+func editExport(t *testing.T, dir, text string, files ...string) {
+	t.Helper()
+	for _, file := range files {
+		harness.NoError(t, os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600))
+	}
+}
+
+// wantOnlyVersion demands that the page name has text, and no conflict.
+func wantOnlyVersion(n *harness.Node, token, name, text string) {
+	n.T.Helper()
+	var p harness.PageInfo
+	harness.NoError(n.T, n.GetAs(token, "pages/"+name, &p))
+	if p.Text != text || p.Conflict {
+		n.T.Errorf("%s: got %q with conflict %v, want only %q", name, p.Text, p.Conflict, text)
+	}
+}
+
+func TestEditedExportFindsItsPages(t *testing.T) {
+	t.Parallel()
+	const exported, edited, stub = "ann 100\n", "ann 250\n", "See the board.\n"
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	admin, cara := n.AddUser("bob", "admin"), n.AddUser("cara", "editor")
+	n.Restrict("Board", "bob", "bob")
+	n.Restrict("Notices", "everyone", "bob")
+	moves := map[string]string{"Open": "Elsewhere", "Pay": "Board/Pay", "Rota": "Notices/Rota", "Same": "Board/Same", "Torn": "Mended"}
+	for from := range moves {
+		n.MustPut(from, exported)
+	}
+	n.MustPut("Dropped", exported)
+	n.Expect("PUT", "/-/api/v1/pages/Torn", `{"text": "ann 101\n", "keep_both": true}`, "200")
+	dir := t.TempDir()
+	runAs(n, cara, 1, "export", dir) // it names the conflict
+	n.MustPut("Torn", "ann 102\n", "current")
+	for from, to := range moves {
+		n.MustOperate("page", "mv", from, to, "--yes")
+		n.MustPut(from, stub)
+	}
+	n.MustOperate("page", "rm", "Dropped")
+	n.MustPut("Successor", stub)
+	n.MustOperate("page", "mv", "Successor", "Dropped", "--yes")
+	editExport(t, dir, edited, "Open.md", "Pay.md", "Rota.md", "Torn.md", "Dropped.md")
+
+	out := runAs(n, cara, 1, "import", dir)
+	harness.WantText(t, out, "Pay.md: skipped", "Dropped.md: skipped", `Rota.md: skipped, because you may not change "Notices/Rota"`, "3 failed")
+	if line := harness.LineWith(out, "Board"); line != "" {
+		t.Errorf("got the line %q, want no closed name", line)
+	}
+	wantOnlyVersion(n, admin, "Elsewhere", edited)
+	wantOnlyVersion(n, admin, "Board/Pay", exported)
+	wantOnlyVersion(n, admin, "Notices/Rota", exported)
+	if p, err := n.Page("Mended"); err != nil || !p.Conflict {
+		t.Errorf("Mended: got %+v, %v, want a conflict, since the base of the edit is uncertain", p, err)
+	}
+
+	runAs(n, admin, 1, "import", dir)
+	wantOnlyVersion(n, admin, "Board/Pay", edited)
+	wantOnlyVersion(n, admin, "Notices/Rota", edited)
+	wantOnlyVersion(n, admin, "Board/Same", exported)
+	wantOnlyVersion(n, admin, "Dropped", stub)
+	for from := range moves {
+		wantOnlyVersion(n, admin, from, stub)
+	}
+}
