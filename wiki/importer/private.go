@@ -36,7 +36,7 @@ func excludePrivate(ctx context.Context, inv *inventory.Inventory, files []strin
 	unlisted := mkdocs.FindUnpublished(inv, files)
 	inv.Exclude(inventory.HeldBack("draft or excluded in MkDocs", unlisted.Has))
 	unpublished, err := generator.Find(ctx, generator.Source{
-		Inventory: inv, Files: files, Texts: texts, OtherSites: unlisted.Sites,
+		Inventory: inv, Files: files, Texts: texts, OtherSites: unlisted.Sites, MetaFiles: unlisted.MetaFiles,
 		HasDrafts: unlisted.HasBlog || inv.IsDocusaurus(files), Now: time.Now(),
 	})
 	if err != nil {

@@ -2,8 +2,12 @@ package importer
 
 import (
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/wiki/importer/inventory/inventorytest"
 )
 
 func TestPrivateFilesStayOut(t *testing.T) {
@@ -49,5 +53,37 @@ func TestWarningsAboutFilesThatAreTaken(t *testing.T) {
 		if got := fmt.Sprint(inv.Warnings()); !strings.Contains(got, want) || len(inv.Items()) != len(files) {
 			t.Errorf("got %v with the warnings %s, want all files and %q", inv.Items(), got, want)
 		}
+	}
+}
+
+func TestDraftsByMetaFilesStayOut(t *testing.T) {
+	const draft, ready = "draft: true", "draft: false"
+	for name, c := range map[string]struct{ settings, source, want string }{
+		"the project":      {"plugins: [blog, meta]", ".", "a.md other.md own.md ready.md"},
+		"its pages":        {"plugins: [material/blog, material/meta]", "docs", "a.md other.md own.md ready.md"},
+		"below the file":   {"plugins: [blog, meta]", "docs/wip/sub", "own.md"},
+		"another name":     {"plugins: [blog, {meta: {meta_file: '**/.all.yml'}}]", "docs", "a.md broken.md deep.md own.md ready.md wip.md"},
+		"without the meta": {"plugins: [blog]", "docs/wip/sub", "deep.md own.md"},
+		"without the blog": {"plugins: [meta]", "docs/wip/sub", "deep.md own.md"},
+	} {
+		dir := inventorytest.Write(t, map[string]string{
+			"mkdocs.yml": c.settings, ".meta.yml": draft, "docs/a.md": "x",
+			"docs/b/.meta.yml": "draft: [", "docs/b/broken.md": "x", "docs/c/.all.yml": draft, "docs/c/other.md": "x",
+			"docs/wip/.meta.yml": draft, "docs/wip/wip.md": "x", "docs/wip/ok/.meta.yml": ready, "docs/wip/ok/ready.md": "x",
+			"docs/wip/sub/.meta.yml": "tags: [a]", "docs/wip/sub/deep.md": "x", "docs/wip/sub/own.md": "---\n" + ready + "\n---\nx",
+		})
+		im, err := Open(t.Context(), filepath.Join(dir, c.source), Folder, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var taken []string
+		for _, p := range im.inventory.Pages {
+			taken = append(taken, filepath.Base(p.File))
+		}
+		slices.Sort(taken)
+		if got := strings.Join(taken, " "); got != c.want {
+			t.Errorf("%s: got the pages %q, want %q", name, got, c.want)
+		}
+		im.Close()
 	}
 }

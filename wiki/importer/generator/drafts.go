@@ -21,6 +21,8 @@ type Source struct {
 	Texts     Texts // is called only if there is a site
 	// OtherSites has the settings of the sites that this package does not read.
 	OtherSites []inventory.Settings
+	// MetaFiles has the topmost file of each site in which Material for MkDocs gives properties to whole folders.
+	MetaFiles []inventory.Settings
 	// HasDrafts says that "draft: true" counts on all pages, whatever else is found.
 	HasDrafts bool
 	Now       time.Time
@@ -44,6 +46,9 @@ func Find(ctx context.Context, source Source) (*Unpublished, error) {
 	sites := findSites(source)
 	if guessed, found := guessSite(source.Files, sites); found {
 		sites = append(sites, site{inv.Top(), guessed})
+	}
+	for _, top := range source.MetaFiles {
+		sites = append(sites, site{top.Folder, inspectMaterial(top.Folder.FindSettings, top.Name)})
 	}
 	if source.HasDrafts {
 		flagged, _ := readFlagged("") // it cannot fail

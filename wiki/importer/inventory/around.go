@@ -92,8 +92,8 @@ func (f Folder) PathOf(file string) (below string, isBelow bool) {
 	return f.ToSource + below, isBelow && !strings.HasPrefix(file, "../")
 }
 
-// Up follows the leading "../" of to, a path from f. It returns the folder there, and the rest of the path. Nothing can
-// be read from that folder. It stays f if the path leaves an archive.
+// Up follows the leading "../" of to, a path from f. It returns the folder there, and the rest of the path. It stays
+// f if the path leaves an archive.
 func (f Folder) Up(to string) (folder Folder, rest string) {
 	for to == ".." || strings.HasPrefix(to, "../") {
 		switch {
@@ -101,6 +101,7 @@ func (f Folder) Up(to string) (folder Folder, rest string) {
 			f.FromSource, _ = path.Split(strings.TrimSuffix(f.FromSource, "/"))
 		case f.Dir != "":
 			f.Dir, f.ToSource = filepath.Dir(f.Dir), filepath.Base(f.Dir)+"/"+f.ToSource
+			f.open = openerOf(f.Dir)
 		default:
 			return f, to
 		}

@@ -30,6 +30,7 @@ type config struct {
 	hasDefinitions bool // the extension def_list is on
 	hasOwnAnchors  bool // the extension toc has a function for the anchors of headings
 	namesDocsDir   bool
+	metaFile       string // the name that the plugin meta is told to look for, or ""
 	parent         string // the file with further settings, or ""
 
 	drafts, excluded    string // patterns, a line each
@@ -62,8 +63,12 @@ func parse(source string) (*config, error) {
 	for _, name := range namesIn(settings["markdown_extensions"]) {
 		c.extensions = append(c.extensions, strings.TrimPrefix(name, extensionPrefix))
 	}
-	for _, name := range namesIn(settings["plugins"]) {
-		c.plugins = append(c.plugins, path.Base(name)) // without its theme, as in material/search
+	for _, plugin := range optionsIn(settings["plugins"]) {
+		name := path.Base(plugin.name) // without its theme, as in material/search
+		c.plugins = append(c.plugins, name)
+		if name == "meta" {
+			c.metaFile = valueOf(optionOf(plugin.value, "meta_file"))
+		}
 	}
 	nav := cmp.Or(settings["nav"], settings["pages"]) // its name before MkDocs 1.0
 	if nav == nil {

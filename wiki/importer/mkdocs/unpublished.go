@@ -25,6 +25,9 @@ var mayHoldBack = regexp.MustCompile(`draft_docs|exclude_docs|blog|INHERIT`)
 type Unpublished struct {
 	// HasBlog says that a site has the plugin which also leaves out pages with the property "draft: true".
 	HasBlog bool
+	// MetaFiles has, for each blog with the plugin meta, the file that gives properties to all its pages. One of the
+	// same name may lie in each folder below.
+	MetaFiles []inventory.Settings
 	// Sites has the settings that were found.
 	Sites []inventory.Settings
 
@@ -80,6 +83,10 @@ func (u *Unpublished) addSite(site inventory.Folder, name string, files []string
 		site, dir = site.Up(dir)
 	}
 	u.HasBlog = u.HasBlog || slices.Contains(c.plugins, "blog")
+	if slices.Contains(c.plugins, "blog") && slices.Contains(c.plugins, "meta") {
+		metaFile := path.Base(cmp.Or(c.metaFile, ".meta.yml")) // early releases have "**/" before it
+		u.MetaFiles = append(u.MetaFiles, inventory.Settings{Folder: site, Name: path.Join(dir, metaFile)})
+	}
 	// The lists are separate, so that "!" in one takes nothing back from the other.
 	u.lists = append(u.lists, list{site, newMatcher(dir, c.drafts)}, list{site, newMatcher(dir, "/templates/\n"+c.excluded)})
 	return nil
@@ -105,6 +112,7 @@ func (c *config) inherit(site inventory.Folder, name string) error {
 			c.docsDir, c.namesDocsDir = inherited.docsDir, inherited.namesDocsDir
 		}
 		c.plugins = append(c.plugins, inherited.plugins...)
+		c.metaFile = cmp.Or(c.metaFile, inherited.metaFile)
 		parent = inherited.parent
 	}
 	return nil
