@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // runAs runs a command at n with a user's token, and demands that it ends with status.
@@ -83,5 +84,39 @@ func TestEditedExportFindsItsPages(t *testing.T) {
 	wantOnlyVersion(n, admin, "Dropped", stub)
 	for from := range moves {
 		wantOnlyVersion(n, admin, from, stub)
+	}
+}
+
+func TestEditedAttachmentOfAnExportIsAnEdit(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	cara := n.AddUser("cara", "editor")
+	n.Restrict("Board", "admins", "admins") // with rules, the import plans the places of files
+	for _, name := range []string{"plain.txt", "moved.txt", "closed.txt", "dropped.txt"} {
+		n.PutFile(name, []byte("exported"))
+	}
+	dir := t.TempDir()
+	runAs(n, cara, 0, "export", dir)
+	n.MustOperate("file", "mv", "moved.txt", "elsewhere.txt", "--yes")
+	n.MustOperate("file", "mv", "closed.txt", "Board/closed.txt", "--yes")
+	n.MustOperate("file", "rm", "dropped.txt")
+	for _, name := range []string{"moved.txt", "closed.txt", "successor.txt"} {
+		n.PutFile(name, []byte("unrelated"))
+	}
+	n.MustOperate("file", "mv", "successor.txt", "dropped.txt", "--yes")
+	editExport(t, dir, "edited", "plain.txt", "moved.txt", "closed.txt", "dropped.txt")
+
+	harness.WantText(t, runAs(n, cara, 1, "import", dir), "closed.txt: skipped", "dropped.txt: skipped", "2 failed")
+	for name, want := range map[string]string{
+		"plain.txt": "edited", "elsewhere.txt": "edited", "moved.txt": "unrelated", "closed.txt": "unrelated", "dropped.txt": "unrelated",
+	} {
+		n.WantRead("/-/files/"+name, 200, want)
+	}
+	var files api.List[api.File]
+	harness.NoError(t, n.Get("files", &files))
+	for _, f := range files.Items {
+		if f.Conflict {
+			t.Errorf("%s: got a conflict, want one version", f.Path)
+		}
 	}
 }

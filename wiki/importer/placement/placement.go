@@ -192,7 +192,11 @@ func (p *Plan) claim(name string) bool {
 
 // Files returns the attachments under their names in the wiki, sorted by those.
 func (p *Plan) Files() []inventory.Item {
-	all := api.Map(p.files, func(f *file) inventory.Item { return inventory.Item{Name: f.place, File: f.File, Sum: f.Sum} })
+	all := api.Map(p.files, func(f *file) inventory.Item {
+		placed := f.Item
+		placed.Name = f.place
+		return placed
+	})
 	slices.SortFunc(all, func(a, b inventory.Item) int { return strings.Compare(a.Name, b.Name) })
 	return slices.Compact(all) // the copies of a picture that has kept its source name
 }
