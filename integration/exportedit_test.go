@@ -120,3 +120,30 @@ func TestEditedAttachmentOfAnExportIsAnEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestExternalUserImportsTheirEditedExport(t *testing.T) {
+	t.Parallel()
+	start := func(name string) (n *harness.Node, eve string) {
+		n = harness.NewNode(t, name).Start().AwaitReady().KeepOpen()
+		n.Administer("user", "add", "eve", "--role", "editor", "--external")
+		eve = n.Administer("user", "token", "eve")
+		n.Restrict("/", "users", "users")
+		n.Restrict("P", "users,eve", "users,eve")
+		n.MustOperate("import", harness.SourceDir(t, "P/Budget.md", "100 in "+name+"\n", "P/plan.txt", name))
+		return n, eve
+	}
+	n, eve := start("first")
+	dir := t.TempDir()
+	runAs(n, eve, 0, "export", dir)
+	editExport(t, dir, "250\n", "P/Budget.md", "P/plan.txt")
+	runAs(n, eve, 0, "import", dir)
+	wantOnlyVersion(n, eve, "P/Budget", "250\n")
+	if got := runAs(n, eve, 0, "file", "get", "P/plan.txt"); got != "250\n" {
+		t.Errorf("P/plan.txt: got %q, want the edit", got)
+	}
+
+	// Nobody knows whether a copy, or a page of the same name in another wiki, has further readers.
+	harness.WantText(t, runAs(n, eve, 1, "import", dir, "--into", "P/Copy"), "nothing was imported")
+	other, eve := start("second")
+	harness.WantText(t, runAs(other, eve, 1, "import", dir), "nothing was imported")
+}

@@ -154,8 +154,31 @@ func (im *Import) refuseClosed(ctx context.Context, node Node) error {
 		return err
 	}
 	refusal := im.newClosedError()
-	if open := filter(closed, func(e *entry) bool { return !refusal.admits(e.Name, im.closures.of(e.Name), rules) }); len(open) > 0 {
+	isRefused := false
+	for _, e := range closed {
+		returns, err := im.returnsToClosed(ctx, node, e, rules)
+		if err != nil {
+			return err
+		}
+		if !returns && !refusal.admits(e.Name, im.closures.of(e.Name), rules) {
+			isRefused = true
+		}
+	}
+	if isRefused {
 		return refusal
 	}
 	return nil
+}
+
+// returnsToClosed reports whether e, whose readers its export does not know, is an edit of the very page or file that
+// was exported, and that is still closed. Then it needs no further rule. An external user's export is such a one, since
+// they may not know who else can read.
+func (im *Import) returnsToClosed(ctx context.Context, node Node, e *entry, rules manifest.Rules) (bool, error) {
+	keepsName := e.Base != "" && im.inventory.Prefix == "" && e.result.Outcome != api.ImportCreated
+	isUnknown := im.closures.of(e.Name).readers == ""
+	isStillClosed := rules != nil && rules.Of(e.Name).Readers != api.ReadByEveryone
+	if !keepsName || !isUnknown || !isStillClosed {
+		return false, nil
+	}
+	return node.HasCommit(ctx, strings.TrimPrefix(e.Base, api.LocatingBase))
 }

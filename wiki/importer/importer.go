@@ -51,6 +51,8 @@ type Node interface {
 	CompareReaders(ctx context.Context, pairs []api.NamePair) (api.ReadersResponse, error)
 	// Rules returns how closed the folders are, or nil if the node does not say.
 	Rules(ctx context.Context) (manifest.Rules, error)
+	// HasCommit reports whether the node has the commit with a hash, and shows it to the caller.
+	HasCommit(ctx context.Context, hash string) (bool, error)
 	// Text returns the current text of the page name, or "" if there is none.
 	Text(ctx context.Context, name string) (string, error)
 	// Files lists all attachments.

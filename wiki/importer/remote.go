@@ -67,6 +67,15 @@ func (n *Remote) Rules(ctx context.Context) (manifest.Rules, error) {
 	return manifest.NewRules(list.Items), nil
 }
 
+// HasCommit implements Node.
+func (n *Remote) HasCommit(ctx context.Context, hash string) (bool, error) {
+	story, _, err := apiclient.Get[api.Story](ctx, n.Operator, "commits/"+url.PathEscape(hash), nil)
+	if apiclient.Status(err) == http.StatusNotFound {
+		return false, nil
+	}
+	return story.Sequence != 0, err // with 0, it has only heard of it
+}
+
 // Text implements Node.
 func (n *Remote) Text(ctx context.Context, name string) (string, error) {
 	p, _, err := apiclient.Get[api.Page](ctx, n.Operator, "pages/"+url.PathEscape(name), nil)

@@ -5,6 +5,7 @@ import (
 	"crypto/subtle"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -61,5 +62,6 @@ func isImportCall(r *http.Request) bool {
 	case "POST import/items", "POST import/readers", "GET import/rules", "PUT order", "GET pages", "GET files":
 		return true
 	}
-	return strings.HasPrefix(call, "PUT import/files/") || strings.HasPrefix(call, "GET history/") || strings.HasPrefix(call, "GET pages/")
+	prefixes := []string{"PUT import/files/", "GET history/", "GET pages/", "GET commits/"}
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(call, prefix) })
 }
