@@ -74,6 +74,13 @@ var sites = map[string]struct {
 	"another generator's site in an excluded folder": {"docs", map[string]string{"_config.yml": "exclude: [docs]", "docs/hugo.toml": "", "docs/a.md": "x"}},
 	"a site around an excluded one":                  {".", map[string]string{"_config.yml": "exclude: [no]", "no/_config.yml": "", "no/a.md": "x"}},
 	"stray settings of Jekyll":                       {"docs", map[string]string{"docusaurus.config.js": "", "docs/_config.yml": "", "docs/no.md": withYAML("draft: true")}},
+	"rare forms of front matter": {".", map[string]string{
+		"docusaurus.config.js": "", "no-dashes.md": "---\ndraft: true\n----\nx", "dashes.md": "---\ntitle: a\n----\ndraft: true\n",
+		"no-alias.md": withYAML("a: &d true\ndraft: *d"), "alias.md": withYAML("a: &d false\ndraft: *d"),
+		"no-merge.md": withYAML("b: &b {draft: true}\n<<: *b"), "overruled.md": withYAML("b: &b {draft: true}\n<<: *b\ndraft: false"),
+		"no-list.md":  withYAML("a: &a {draft: true}\nb: &b {<<: *a}\n<<: [*b, {draft: false}]"),
+		"unmerged.md": withYAML("b: &b {draft: true}"), "circle.md": withYAML("b: &b {<<: *b}\n<<: *b"),
+	}},
 	"Zola": {".", map[string]string{
 		"config.toml": "base_url = '/'", "content/no/_index.md": withTOML("draft = true"), "content/no/a.md": "x", "content/b.md": "x",
 	}},

@@ -1,11 +1,14 @@
 package generator
 
 import (
+	"cmp"
 	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/wiki/property"
@@ -22,7 +25,28 @@ type sitePage struct {
 // readPage reads front matter in YAML, TOML or JSON.
 func readPage(text string, now time.Time) *sitePage {
 	text = strings.TrimLeft(text, "\uFEFF \t\r\n") // Hugo finds front matter behind blank lines
-	p := &sitePage{values: map[string][]string{}, data: string(frontmatter.Cut([]byte(text)).Data), now: now}
+	p := &sitePage{values: map[string][]string{}, now: now}
+	p.readFenced(text)
+	if block := looselyClosed.FindStringSubmatch(text); block != nil && strings.TrimSpace(block[2]) != "" {
+		p.readFenced(block[1] + "\n")
+	}
+	if strings.HasPrefix(text, "{") {
+		p.readJSON(text)
+	}
+	if block := namedFrontMatter.FindStringSubmatch(text); block != nil && draftInAnyLanguage.MatchString(block[1]) {
+		p.add("draft", "true")
+	}
+	return p
+}
+
+// looselyClosed captures front matter as gray-matter, the reader of most generators in JavaScript, finds it, and the
+// rest of its last line. Any line that begins with three dashes closes it.
+var looselyClosed = regexp.MustCompile(`\A(---[ \t\r]*\n(?s:.*?)\n---)(.*)`)
+
+// readFenced adds the front matter of text in YAML or TOML, if it has any.
+func (p *sitePage) readFenced(text string) {
+	parts := frontmatter.Cut([]byte(text))
+	p.data += string(parts.Data)
 	properties := property.Read([]byte(text))
 	for _, found := range properties.All {
 		if !found.IsNested {
@@ -33,13 +57,50 @@ func readPage(text string, now time.Time) *sitePage {
 		p.add("draft", "true")
 		p.add("published", "false")
 	}
-	if strings.HasPrefix(text, "{") {
-		p.readJSON(text)
+	if parts.Notation == frontmatter.YAML {
+		p.readReferences(parts.Data)
 	}
-	if block := namedFrontMatter.FindStringSubmatch(text); block != nil && draftInAnyLanguage.MatchString(block[1]) {
-		p.add("draft", "true")
+}
+
+// readReferences adds the values that data, which is YAML, sets by aliases and merge keys. The wiki's properties lack them.
+func (p *sitePage) readReferences(data []byte) {
+	fields, isValid := frontmatter.YAMLFields(data)
+	if !isValid {
+		return
 	}
-	return p
+	values := map[string]*yaml.Node{}
+	collectFields(&yaml.Node{Kind: yaml.MappingNode, Content: fields}, values, map[*yaml.Node]bool{})
+	for name, value := range values {
+		if value.Kind == yaml.ScalarNode {
+			p.add(name, value.Value)
+		}
+	}
+}
+
+// collectFields adds to values those fields of n, a map or a list of maps, that it lacks. So a map's own fields count
+// more than merged ones, and earlier maps more than later ones. seen keeps an alias from leading in a circle.
+func collectFields(n *yaml.Node, values map[string]*yaml.Node, seen map[*yaml.Node]bool) {
+	n = cmp.Or(n.Alias, n)
+	if seen[n] {
+		return
+	}
+	seen[n] = true
+	var merged []*yaml.Node
+	if n.Kind == yaml.SequenceNode {
+		merged = n.Content
+	}
+	for pairs := n.Content; n.Kind == yaml.MappingNode && len(pairs) > 1; pairs = pairs[2:] {
+		key := cmp.Or(pairs[0].Alias, pairs[0])
+		value := cmp.Or(pairs[1].Alias, pairs[1])
+		if key.Tag == "!!merge" {
+			merged = append(merged, value)
+		} else if values[key.Value] == nil {
+			values[key.Value] = value
+		}
+	}
+	for _, other := range merged {
+		collectFields(other, values, seen)
+	}
 }
 
 // Eleventy also takes front matter that names its language, such as "---js". That may be a program, so the only thing
