@@ -2,6 +2,7 @@ package importer
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -92,5 +93,24 @@ func TestConversionsAreMeasured(t *testing.T) {
 	})
 	if got := fmt.Sprint(inv.Report.Losses()); got != "[{form.html 2 [Send now]} {news.html 1 [Cancelled]}]" {
 		t.Errorf("the losses are %s", got)
+	}
+}
+
+func TestFrontMatterOfAWebPageBecomesItsProperties(t *testing.T) {
+	const properties = "---\ntitle: Pub\nowner: ann\n---\n"
+	tree, inv := read(t, map[string]string{
+		"post.html": properties + "<p>Open <b>late</b>.</p>", "empty.html": "---\n---\n<p>Shut.</p>", "only.html": strings.TrimSpace(properties),
+	})
+	want := map[string]string{"post": properties + "Open **late**.\n", "empty": "Shut.\n", "only": properties}
+	got := map[string]string{}
+	for _, p := range inv.Pages {
+		item, err := tree.ReadPage(t.Context(), p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got[p.Name] = item.Text
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got the pages %q, want %q", got, want)
 	}
 }

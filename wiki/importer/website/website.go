@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/clip"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/importer/filetree"
 	"github.com/erwik/erwik/wiki/importer/inventory"
@@ -251,7 +252,18 @@ func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
 	if err != nil {
 		return nil, err
 	}
+	_, source = cutFrontMatter(source)
 	return documentOf(name, source)
+}
+
+// cutFrontMatter takes from source the properties with which Jekyll, Hugo and Eleventy let a web page begin.
+func cutFrontMatter(source []byte) (frontMatter string, html []byte) {
+	parts := frontmatter.Cut(source)
+	if len(parts.Data) == 0 { // empty fences only tell Jekyll to process the file
+		return "", parts.Body
+	}
+	frontMatter = string(slices.Concat(parts.Open, parts.Data, parts.Close))
+	return strings.TrimSuffix(frontMatter, "\n") + "\n", parts.Body
 }
 
 // readSource returns an HTML file as UTF-8. The error is a *report.Refusal if it cannot become a page.
@@ -296,7 +308,9 @@ func (w *Site) ConvertEdited(ctx context.Context, p inventory.Item, find invento
 	if err != nil {
 		return item, err
 	}
-	source, frontMatter := edit(p.File, p.Name, source)
+	ownProperties, source := cutFrontMatter(source)
+	source, addedProperties := edit(p.File, p.Name, source)
+	frontMatter := cmp.Or(ownProperties, addedProperties)
 	d, err := documentOf(p.File, source)
 	if err != nil {
 		return item, err
