@@ -14,6 +14,10 @@ const maxHead = 8 << 10
 // declaration matches the encoding that a file names in a meta element, or as XML does.
 var declaration = regexp.MustCompile(`(?i)(?:<meta\b[^>]*\bcharset|<\?xml\b[^>]*\bencoding)\s*=\s*["']?([\w-]+)`)
 
+// comment matches a comment, in which a declaration does not count. Its end may share the dashes of its start, or lie
+// beyond the bytes that are searched.
+var comment = regexp.MustCompile(`(?s)<!--(?:-?>|.*?(?:-->|\z))`)
+
 // Decode returns an HTML file as UTF-8. A file that is UTF-8 already stays so whatever it declares, because an editor
 // that converts a file leaves the declaration in it. Any other must declare its encoding.
 func Decode(source []byte) ([]byte, error) {
@@ -21,7 +25,8 @@ func Decode(source []byte) ([]byte, error) {
 		return nil, ErrTooLarge
 	}
 	text, err := textfile.Decode(source)
-	found := declaration.FindSubmatch(source[:min(len(source), maxHead)])
+	head := source[:min(len(source), maxHead)]
+	found := declaration.FindSubmatch(comment.ReplaceAll(head, nil))
 	if found == nil {
 		return text, err
 	}

@@ -154,6 +154,8 @@ func TestRead(t *testing.T) {
 		{"converted to UTF-8", "<meta charset=windows-1252><p>Grün", "", "Grün\n"},
 		{"UTF-16", "\xff\xfeG\x00\xf6\x00", "", "Gö\n"},
 		{"ISO-2022-JP", "<meta charset=ISO-2022-JP><p>\x1b$B$\"\x1b(B", "", "あ\n"},
+		{"an old declaration in a comment", "<!-- <meta charset=gbk> --><meta charset=windows-1252><p>Gr\xf6\xdfe", "", "Größe\n"},
+		{"behind an empty comment", "<!--><meta charset=windows-1252><!-- a --><p>Gr\xf6\xdfe", "", "Größe\n"},
 		{"Shift JIS", "<meta charset=shift_jis><p>\x82\xa0", "", "あ\n"},
 		{"old page", "<h1>Ropes</h1>Text<hr>More<script>f()</script>", "Ropes", "# Ropes\n\nText\n\n* * *\n\nMore\n"},
 		{"several articles", "<body><article>a</article><article>b</article>", "", "a\n\nb\n"},
@@ -170,7 +172,7 @@ func TestRead(t *testing.T) {
 		})
 	}
 	d, err := fromhtml.Read([]byte(export))
-	for _, source := range []string{"<meta charset=utf-8>\x82\xa0", "<p>\xcc\xee\xf1\xea\xe2\xe0", "<p>Write charset=koi8-r. Gr\xfcn"} {
+	for _, source := range []string{"<!-- <meta charset=gbk> -->Gr\xf6\xdfe", "<meta charset=utf-8>\x82\xa0", "<p>\xcc\xee\xf1\xea\xe2\xe0", "<p>Write charset=koi8-r. Gr\xfcn"} {
 		if _, err := fromhtml.Read([]byte(source)); !errors.Is(err, textfile.ErrNotUTF8) {
 			t.Errorf("%q: got %v, want %v", source, err, textfile.ErrNotUTF8)
 		}
