@@ -24,13 +24,25 @@ var (
 // Decode returns the text in raw as UTF-8, without its byte order mark. The error is [ErrNotUTF8] or [ErrNUL].
 func Decode(raw []byte) ([]byte, error) {
 	text, _, err := transform.Bytes(transform.Chain(followMark(), encoding.UTF8Validator), raw)
-	if err != nil {
+	if err != nil || isDamagedUTF16(raw, text) {
 		return nil, ErrNotUTF8
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, ErrNUL
 	}
 	return text, nil
+}
+
+// isDamagedUTF16 reports whether raw is UTF-16 with an odd byte or half a surrogate pair. The decoder puts U+FFFD into
+// text for those. A file may also have that character itself, but only then does text encode to the same bytes.
+func isDamagedUTF16(raw, text []byte) bool {
+	mark := MarkOf(raw)
+	isUTF16 := mark == UTF16LEMark || mark == UTF16BEMark
+	if !isUTF16 || !bytes.Contains(text, []byte("\uFFFD")) {
+		return false
+	}
+	again, err := mark.Encode(text)
+	return err != nil || !bytes.Equal(again, raw)
 }
 
 // Unchecked is [Decode] without its refusals: what has no byte order mark stays as it is. It is for content that
