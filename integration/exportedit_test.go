@@ -147,3 +147,19 @@ func TestExternalUserImportsTheirEditedExport(t *testing.T) {
 	other, eve := start("second")
 	harness.WantText(t, runAs(other, eve, 1, "import", dir), "nothing was imported")
 }
+
+func TestPartOfAnExportFindsItsPages(t *testing.T) {
+	t.Parallel()
+	const exported, stub = "We meet on Monday.\n", "See the board.\n"
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Team/Plan", exported)
+	dir := t.TempDir()
+	n.MustOperate("export", dir)
+	n.MustOperate("page", "mv", "Team/Plan", "Board/Plan", "--yes")
+	n.MustPut("Team/Plan", stub)
+	const edited = exported + "\nBring the figures.\n"
+	editExport(t, dir, edited, "Team/Plan.md")
+	n.MustOperate("import", filepath.Join(dir, "Team"), "--into", "Team")
+	wantOnlyVersion(n, "", "Board/Plan", edited)
+	wantOnlyVersion(n, "", "Team/Plan", stub)
+}

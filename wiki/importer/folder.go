@@ -49,7 +49,8 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, in sourceInput) (
 	if err != nil {
 		return nil, err
 	}
-	if err := readStored(inv, files, in.Closures); err != nil {
+	versions, err := readStored(inv, files, in.Closures)
+	if err != nil {
 		return nil, err
 	}
 	if !in.WithPrivate {
@@ -84,6 +85,8 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, in sourceInput) (
 		inv.DetectDocusaurus(files)
 	}
 	f.AssignNames()
+	versions.locate(inv.Pages)
+	versions.locate(inv.Files)
 	if f.site.IsExport() { // its Word documents are attachments of its pages
 		return f, nil
 	}

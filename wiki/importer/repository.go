@@ -98,7 +98,7 @@ func (g *repositorySource) selectFiles(ctx context.Context, in sourceInput) erro
 		return nil
 	})
 	if err == nil {
-		err = readStored(g.Inventory, files, in.Closures)
+		_, err = readStored(g.Inventory, files, in.Closures) // a history finds its pages by its own revisions
 	}
 	if err == nil && !in.WithPrivate {
 		err = g.excludeIgnored(isDeleted)

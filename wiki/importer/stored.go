@@ -21,8 +21,9 @@ import (
 )
 
 // readStored adds to closed the rules that the pages among files had, and makes inv keep the files of exports as they
-// are. Call it before any file is admitted.
-func readStored(inv *inventory.Inventory, files []string, closed closures) error {
+// are. It returns the versions that these had. Call it before any file is admitted.
+func readStored(inv *inventory.Inventory, files []string, closed closures) (exportedVersions, error) {
+	versions := exportedVersions{}
 	for _, at := range inv.FoldersWith(folder.MarkerName, files) {
 		closed.addMarker(inv, at)
 	}
@@ -36,23 +37,40 @@ func readStored(inv *inventory.Inventory, files []string, closed closures) error
 			m, err = manifest.Parse(text)
 		}
 		if err != nil {
-			return fmt.Errorf("the manifest %s cannot be read: %w\n  Export again, or remove that file to import the folder like any other",
+			return nil, fmt.Errorf("the manifest %s cannot be read: %w\n  Export again, or remove that file to import the folder like any other",
 				at.Describe(manifest.File), err)
 		}
 		closed.addExport(inv, at, m)
-		keepListed(inv, at, m, files)
+		versions.add(inv, at, m, files)
 	}
-	return nil
+	return versions, nil
 }
 
-// keepListed makes inv keep those of files as they are that m, the manifest in at, lists.
-func keepListed(inv *inventory.Inventory, at inventory.Folder, m manifest.Manifest, files []string) {
-	listed := map[string]bool{}
+// exportedVersions has the entries of the manifests in and above a source, by its files.
+type exportedVersions map[string]manifest.Entry
+
+// locate lets those of items that arrive under their exported names find their pages and files through renames. It is
+// for a part of an export, which is converted like any folder, so its versions are no bases for a merge.
+func (v exportedVersions) locate(items []inventory.Item) {
+	for i, item := range items {
+		e := v[item.File]
+		if item.Base == "" && item.Name == e.Name && len(e.Heads) > 0 {
+			items[i].Base = api.LocatingBase + e.Heads[0].String()
+		}
+	}
+}
+
+// add notes those of files that m, the manifest in at, lists, and makes inv keep them as they are.
+func (v exportedVersions) add(inv *inventory.Inventory, at inventory.Folder, m manifest.Manifest, files []string) {
+	listed := map[string]manifest.Entry{}
 	for _, e := range m.Entries {
-		listed[norm.NFC.String(e.Path)] = true
+		listed[norm.NFC.String(e.Path)] = e
 	}
 	for _, file := range files {
-		if below, isBelow := at.PathOf(file); isBelow && listed[norm.NFC.String(below)] {
+		below, isBelow := at.PathOf(file)
+		e, isListed := listed[norm.NFC.String(below)]
+		if isBelow && isListed {
+			v[file] = e
 			inv.KeepAsItIs(file)
 		}
 	}
