@@ -43,12 +43,8 @@ wiki/web/libs/texvc.js.gz: $(NPM)
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
 wiki/web/libs/mermaid.json.gz: $(NPM) wiki/web/split-mermaid.mjs
 	@rm -f wiki/web/libs/mermaid*.gz && node wiki/web/split-mermaid.mjs wiki/web/libs
-# esbuild embeds the style sheet as text, so sed drops its comments.
-wiki/web/libs/visual.js.gz wiki/web/libs/together.js.gz: wiki/web/libs/%.js.gz: $(NPM) $(shell find wiki/web/visual wiki/web/together -name '*.js' -o -name '*.css')
-	@set -o pipefail; node_modules/.bin/esbuild wiki/web/$*/index.js --bundle --minify --format=esm --charset=utf8 --loader:.css=text \
-	  --alias:@lezer/highlight=./wiki/web/visual/no-highlight.js \
-	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, and gemoji, (c) Titus Wormer, MIT licence. See NOTICES of erwik. */' \
-	  --log-level=warning | sed '\|^/\* .* \*/$$|d' | gzip -9n >$@.part && mv $@.part $@
+wiki/web/libs/visual.js.gz wiki/web/libs/together.js.gz: wiki/web/libs/%.js.gz: $(NPM) wiki/web/bundle-editor.mjs $(shell find wiki/web/visual wiki/web/together -name '*.js' -o -name '*.css')
+	@set -o pipefail; node wiki/web/bundle-editor.mjs wiki/web/$*/index.js | gzip -9n >$@.part && mv $@.part $@
 wiki/web/libs/excalidraw.html.gz: $(NPM) $(wildcard wiki/web/drawing/*)
 	@node wiki/web/drawing/bundle.mjs $@
 image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up

@@ -90,7 +90,7 @@ func TestKilledDriveLeavesFilesWhole(t *testing.T) {
 		south.Start().AwaitReady()
 		awaitSouth(round)
 	}
-	if got := north.Command("conflicts"); strings.Contains(got, "xlsx") {
+	if got := north.AsOperator("conflicts"); strings.Contains(got, "xlsx") {
 		t.Errorf("got the conflicts %q, want none", got)
 	}
 }

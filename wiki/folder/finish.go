@@ -63,10 +63,11 @@ func (u *unfinished) add(arrived rename.Arrived) {
 	}
 }
 
-func (u *unfinished) isAtRest() bool {
+// isOlderThan reports whether nothing has been taken in for some time.
+func (u *unfinished) isOlderThan(age time.Duration) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return time.Since(u.last) >= finishAfter
+	return time.Since(u.last) >= age
 }
 
 func (u *unfinished) take() rename.Arrived {
@@ -115,7 +116,9 @@ func (f *Folder) awaitRest() bool {
 		if !task.Sleep(f.ctx, finishAfter/5) {
 			return false
 		}
-		if f.unfinished.isAtRest() && !f.jobs.isBusy() {
+		// A picture that was pasted into a page has to rest before it is taken in.
+		awaitsPicture := !f.unfinished.isOlderThan(2*restTime) && f.baselines.hasNew(f.jobs.has)
+		if f.unfinished.isOlderThan(finishAfter) && !awaitsPicture && !f.jobs.isBusy() {
 			break
 		}
 	}

@@ -41,9 +41,4 @@ func (v viewNames) PageOf(target string, from page.Name) string {
 
 func (v viewNames) OldNames(name string) ([]string, error) { return v.wiki.Pages.OldNames(name) }
 
-func (v viewNames) Owner(name string) (func(owners []string) bool, error) {
-	if v.wiki.Owner == nil {
-		return func([]string) bool { return false }, nil
-	}
-	return v.wiki.Owner(v.wiki.Principal, name)
-}
+func (v viewNames) Owner(name string) (func(owners []string) bool, error) { return v.wiki.Owner(name) }

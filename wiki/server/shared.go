@@ -30,7 +30,6 @@ type Shared struct {
 	NodeEvents *Feed                          // state of the nodes, for open browsers
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
 	Federates  bool                           // see Config
-	Owner      Owner                          // see Config
 	Markdown   *markdown.Renderer
 	Metrics    *metrics.Set
 	Limits     *Limits
@@ -43,6 +42,7 @@ type Shared struct {
 	SaveRemote func(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error)
 
 	features    Features
+	owner       Owner // see Config
 	dataDir     string
 	front       *front
 	trusted     func(host string) bool // nil: no client is
@@ -72,7 +72,7 @@ func newShared(cfg *Config) (*Shared, error) {
 		Mesh:       cfg.Mesh,
 		NodeEvents: NewFeed(),
 		Federates:  cfg.Federates,
-		Owner:      cfg.Owner,
+		owner:      cfg.Owner,
 		Markdown:   markdown.New(),
 		Metrics:    metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:        cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),

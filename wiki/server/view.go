@@ -59,6 +59,15 @@ func (s *Server) For(p authz.Principal) *View {
 	return v
 }
 
+// Owner returns a test of whether the person or group with a name is among the owners that a page names, as far as the
+// principal may know.
+func (v *View) Owner(name string) (isAmong func(owners []string) bool, err error) {
+	if v.owner == nil {
+		return func([]string) bool { return false }, nil
+	}
+	return v.owner(v.Principal, name)
+}
+
 // visible returns the filter of names that the principal may read, or nil if it may read all.
 func (v *View) visible() func(name string) bool {
 	if v.Principal.Reads == nil {
