@@ -42,6 +42,7 @@ func TestBrowserHitOnTheOpenPageLeadsToItsPassage(t *testing.T) {
 		b.script(`scrollTo(0, 600)`)
 		b.await(`scrollY === 600`)
 		b.find(hit.word)
+		b.await(`!!document.querySelector('.found:not([hidden]) a[href^="/-/search"][href$="` + hit.word + `"]')`) // not the list for the first letters
 		b.await(`document.querySelector(".found:not([hidden]) a")?.textContent.includes("` + hit.word + `") && scrollY === 600`)
 		b.do(chromedp.KeyEvent("\r"))
 		b.await(`(() => {
