@@ -59,7 +59,7 @@ func (c *Catalog) lookUpLinksTo(name string) {
 	c.followRules()
 	var linking []*entry
 	c.mu.RLock()
-	target := cmp.Or(c.byName[name], &entry{name: name})
+	target := cmp.Or(c.byName[name], bareEntry(name))
 	for _, key := range keysOf(target) {
 		linking = append(linking, c.linking[key]...)
 	}

@@ -65,6 +65,7 @@ type entries struct {
 	assigned taskIndex
 	reviews  *sortedSet[*entry] // the pages that await one, by its date
 	archived int                // how many pages are
+	ofFiles  content            // stays empty
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -72,15 +73,20 @@ const maxTitle = 200
 
 // entry is a page, or a file with its name below [page.FilesFolder].
 type entry struct {
-	name     string
-	folded   string       // the name in lower case; index.add sets it
-	key      string       // the order of pages
+	name   string
+	folded string // the name in lower case; index.add sets it
+	key    string // the order of pages; files have none
+	title  string
+	depth  int32 // how many folders the name has; index.add sets it
+	*content
+}
+
+// content is what the text of a page says. The files of a catalog share an empty one, since a drive has many of them.
+type content struct {
 	head     storage.Hash // what was parsed; zero if the page stays out of snapshots
-	depth    int32        // how many folders the name has; index.add sets it
 	bars     bool         // see [markdown.Outline.EscapedBars]
 	builtIn  bool         // see [page.View.Starter]
 	conflict bool         // only one of its versions was parsed
-	title    string
 	weight   weight
 	aliases  []string
 	tags     []string
@@ -92,10 +98,18 @@ type entry struct {
 	properties property.Summary
 }
 
-// newEntry returns the entry of a page that has not been parsed.
+// newEntry returns the entry of a file, or of a page that has not been parsed.
 func newEntry(name page.Name) *entry {
-	return &entry{name: string(name), key: collate.Key(string(name)), title: name.Title()}
+	e := bareEntry(string(name))
+	e.title = name.Title()
+	if !e.isFile() {
+		e.key = collate.Key(e.name)
+	}
+	return e
 }
+
+// bareEntry returns an entry with nothing but a name.
+func bareEntry(name string) *entry { return &entry{name: name, content: &content{}} }
 
 // link is what the catalog keeps of a [markdown.Reference], in less than half of its size.
 type link struct {
@@ -212,6 +226,9 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 // put enters a page, in place of its old state. The caller holds the lock.
 func (c *Catalog) put(e *entry) {
 	old := c.byName[e.name]
+	if e.isFile() {
+		e.content = &c.ofFiles
+	}
 	if old == nil || old.weight != e.weight || !slices.Equal(old.aliases, e.aliases) {
 		c.remove(old)
 		c.add(e)

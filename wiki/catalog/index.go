@@ -12,9 +12,11 @@ import (
 
 // index finds pages and files by what links call them.
 type index struct {
-	byName  map[string]*entry
-	byFold  map[string][]*entry // by the name in lower case
-	byEnd   map[string][]*entry // by the last part of the name, and by the last two, in lower case
+	byName map[string]*entry
+	byEnd  map[string][]*entry // by the last part of the name, and by the last two, in lower case
+	// byFold goes by the name in lower case. It and the keys of two parts only narrow down entries with the same last part,
+	// so both may lack an entry that has no namesake.
+	byFold  map[string][]*entry
 	byAlias map[string][]*entry // by the alias in lower case
 	byTitle map[string][]*entry // by foldTitle, unless the title is the name
 	// indexPages counts the names and aliases of pages that stand for a folder, by that folder's last part in lower case.
@@ -33,17 +35,47 @@ func (x index) add(e *entry) {
 	x.byName[e.name] = e
 	e.folded = strings.ToLower(e.name)
 	e.depth = int32(strings.Count(e.name, "/"))
-	insert(x.byFold, e.folded, e, compare)
-	insert(x.byEnd, lastPart(e.folded), e, compare)
-	if e.depth > 1 { // otherwise they are the whole name, which byFold has
-		insert(x.byEnd, lastTwoParts(e.folded), e, compare)
+	last := lastPart(e.folded)
+	namesakes := x.byEnd[last]
+	if len(namesakes) == 1 {
+		x.addNamesake(namesakes[0])
 	}
+	if len(namesakes) > 0 {
+		x.addNamesake(e)
+	}
+	insert(x.byEnd, last, e, compare)
 	for _, alias := range e.aliases {
 		insert(x.byAlias, strings.ToLower(alias), e, compare)
 		x.countIndexPage(strings.ToLower(alias), 1)
 	}
 	x.countIndexPage(e.folded, 1)
 	x.addTitle(e)
+}
+
+// addNamesake enters the longer keys of an entry that shares the last part of its name.
+func (x index) addNamesake(e *entry) {
+	insert(x.byFold, e.folded, e, compare)
+	if e.depth > 1 { // otherwise they are the whole name, which byFold has
+		insert(x.byEnd, lastTwoParts(e.folded), e, compare)
+	}
+}
+
+// named returns the entries whose name in lower case is root and folded, and those that end in the last two parts of folded.
+func (x index) named(root, folded string) (whole, ending []*entry) {
+	end := lastTwoParts(folded)
+	namesakes := x.byEnd[lastPart(end)]
+	if len(namesakes) > 1 {
+		return x.byFold[root+folded], x.byEnd[end]
+	}
+	for _, e := range namesakes {
+		if rest, isBelow := strings.CutPrefix(e.folded, root); isBelow && rest == folded {
+			whole = namesakes
+		}
+		if end == lastPart(end) || e.depth > 1 && end == lastTwoParts(e.folded) {
+			ending = namesakes
+		}
+	}
+	return whole, ending
 }
 
 func (x index) remove(e *entry) {
@@ -126,7 +158,8 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 	if q.byTitle {
 		lists[sameAlias] = x.byTitle[folded]
 	} else {
-		lists = [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]}
+		lists[otherCapitals], lists[sameEnd] = x.named(root, folded)
+		lists[sameAlias] = x.byAlias[folded]
 	}
 	for fit, list := range lists {
 		fits := func(e *entry) bool {

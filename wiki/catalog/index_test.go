@@ -2,7 +2,10 @@ package catalog
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/wiki/page"
@@ -35,6 +38,36 @@ func TestLookupSkipsSameNamesInOtherFolders(t *testing.T) {
 	}
 	if len(x.byEnd) > 0 {
 		t.Errorf("an empty index has %d ends of names", len(x.byEnd))
+	}
+}
+
+func TestIndexFindsNamesAsTheyComeAndGo(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	pick := func(all ...string) string { return all[random.IntN(len(all))] }
+	name := func() string {
+		return pick("", "a/", "A/b/", "a/b/", "b/") + pick("One", "one", "b", "c", "d", "e", "f")
+	}
+	x := newIndex()
+	for range 2000 {
+		if names := slices.Sorted(maps.Keys(x.byName)); len(names) > 6 {
+			x.remove(x.byName[pick(names...)])
+		}
+		if added := name(); !x.exists(added) {
+			x.add(newEntry(page.Name(added)))
+		}
+		folded := strings.ToLower(name())
+		var wantWhole, wantEnding []*entry
+		for _, e := range slices.SortedFunc(maps.Values(x.byName), compare) {
+			if e.folded == folded {
+				wantWhole = append(wantWhole, e)
+			}
+			if lastPart(e.folded) == folded || endsWithParts(e.folded, lastTwoParts(folded)) {
+				wantEnding = append(wantEnding, e)
+			}
+		}
+		if whole, ending := x.named("", folded); !slices.Equal(whole, wantWhole) || !slices.Equal(ending, wantEnding) {
+			t.Fatalf("for %q, got %d and %d entries, want %d and %d", folded, len(whole), len(ending), len(wantWhole), len(wantEnding))
+		}
 	}
 }
 

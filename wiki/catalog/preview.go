@@ -48,7 +48,7 @@ func (x linkIndex) PreviewNew(ctx context.Context, texts map[string][]byte, form
 	before, after := x.without(hidden), x.without(hidden)
 	before.former = make(map[string]*entry, len(former))
 	for name, text := range texts {
-		e := &entry{name: name}
+		e := bareEntry(name)
 		if bytes.Contains(text, []byte("alias")) { // most saves are spared the parser
 			outline, err := x.markdown.Outline(ctx, text)
 			if err != nil {
@@ -86,7 +86,7 @@ func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
 	for name := range p.before.moved.byName {
 		for folder := page.Name(name).Folder(); folder != "" && !left[folder]; folder = page.Name(folder).Folder() {
 			left[folder] = true
-			moved = append(moved, &entry{name: folder})
+			moved = append(moved, bareEntry(folder))
 		}
 	}
 	return func(yield func(page.Name, []markdown.Reference) bool) {
@@ -125,7 +125,7 @@ func (c *Catalog) beforeAndAfter(names map[string]string) (before, after *moving
 	defer c.mu.RUnlock()
 	for old, renamed := range names {
 		hidden[old], hidden[renamed] = true, true
-		e := entry{name: old}
+		e := *bareEntry(old)
 		if known := c.byName[old]; known != nil {
 			e.aliases = known.aliases
 			if known.hasOwnTitle() {

@@ -21,7 +21,7 @@ func (c *Catalog) Redirects(name string) api.Redirects {
 	if !c.reads.Has(name) {
 		return api.Redirects{}
 	}
-	created := &entry{name: name}
+	created := bareEntry(name)
 	pages, isCut := c.concernedBy(created)
 	found := api.Redirects{Incomplete: isCut}
 	if len(pages) == 0 {
