@@ -152,9 +152,12 @@ func TestEraseKeepsSharedChunks(t *testing.T) {
 	}
 }
 
+// longCanary is too long to be downloaded from memory.
+func longCanary() string { return canary + strings.Repeat(" ", 100<<10) }
+
 // eraseDuringDownload leaves a chunk that Windows has refused to remove.
 func eraseDuringDownload(t *testing.T, s *Store) {
-	file := mustSave(t, s, upload(t, s, "wrong.bin", canary))[0].Hash
+	file := mustSave(t, s, upload(t, s, "wrong.bin", longCanary()))[0].Hash
 	download, err := s.OpenChunk(checkedManifest(t, s, file).Chunks[0])
 	noError(t, err)
 	defer download.Close()
@@ -176,11 +179,11 @@ func TestChunkThatWasOpenCanBeUsedAgain(t *testing.T) {
 	disk := vfs.NewMem()
 	s := openTest(t, disk, "a")
 	eraseDuringDownload(t, s)
-	again := mustSave(t, s, upload(t, s, "right.bin", canary))[0].Hash
+	again := mustSave(t, s, upload(t, s, "right.bin", longCanary()))[0].Hash
 	noError(t, s.Purge(t.Context()))
 	noError(t, s.Close())
-	if got := readAll(t, openTest(t, disk, "a"), again); string(got) != canary {
-		t.Errorf("after a restart, the file has %q", got)
+	if got := readAll(t, openTest(t, disk, "a"), again); string(got) != longCanary() {
+		t.Errorf("after a restart, the file has %.100q", got)
 	}
 }
 

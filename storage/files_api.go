@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"crypto/sha256"
 	"io"
 
 	"github.com/erwik/erwik/storage/chunk"
@@ -13,12 +14,17 @@ import (
 // The parameter most is the size limit in bytes; a larger file gives ErrTooLarge. Errors from r are
 // passed on. After an error, Upload removes what it has written.
 func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	return s.files.upload(ctx, r, most, s.files.dir.checkSpace)
+	return s.files.upload(s.files.dir.checkSpace, func(u *Upload) error { return u.read(ctx, r, most) })
+}
+
+// UploadHashed is Upload for a file in memory, of at most one chunk, whose SHA-256 the caller has just computed.
+func (s *Store) UploadHashed(ctx context.Context, data []byte, sum [sha256.Size]byte) (*Upload, error) {
+	return s.files.upload(s.files.dir.checkSpace, func(u *Upload) error { return u.takeHashed(ctx, data, sum) })
 }
 
 // Rescue is Upload for what an erasure would otherwise destroy. Like the erasure, it may use half of the disk's reserve.
 func (s *Store) Rescue(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	return s.files.upload(ctx, r, most, s.files.dir.checkUrgent)
+	return s.files.upload(s.files.dir.checkUrgent, func(u *Upload) error { return u.read(ctx, r, most) })
 }
 
 // OpenFile returns a reader for the bytes of the file that the manifest m describes. Chunks are opened only as they are

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -69,42 +67,59 @@ func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk
 		return nil, ErrClosed
 	}
 	defer f.db.endCall()
-	it, err := newIterator(f.db, []byte{keyMissingChunk}, []byte{keyMissingChunk + 1})
+	var all []MissingChunk
+	upper := []byte{keyMissingChunk + 1}
+	if after.Arrival != 0 {
+		upper = missingChunkKey(nil, after.Arrival, 0)
+		rest, err := f.missingOf(after.Arrival)
+		if err != nil {
+			return nil, fmt.Errorf("list missing chunks: %w", err)
+		}
+		all = slices.DeleteFunc(rest, func(m MissingChunk) bool { return m.Index <= after.Index })
+	}
+	older, err := f.missingBelow(upper, limit-len(all))
+	if err != nil {
+		return nil, fmt.Errorf("list missing chunks: %w", err)
+	}
+	all = append(all, older...)
+	return all[:min(len(all), limit)], nil
+}
+
+// missingBelow returns the missing chunks of whole files whose keys are less than upper, in the order of missingChunks,
+// until it has at least count. It only steps backwards, since a seek for each file would cost ten times as much.
+func (f *fileStore) missingBelow(upper []byte, count int) (all []MissingChunk, err error) {
+	it, err := newIterator(f.db, []byte{keyMissingChunk}, upper)
 	if err != nil {
 		return nil, f.db.wrapError(err)
 	}
-	var all []MissingChunk
-	valid := false
-	if after.Arrival == 0 {
-		valid = firstOfLast(it, []byte{keyMissingChunk + 1})
-	} else if valid = it.SeekGE(missingChunkKey(nil, after.Arrival, after.Index+1)); !valid || binary.BigEndian.Uint64(it.Key()[1:]) != after.Arrival {
-		valid = firstOfLast(it, missingChunkKey(nil, after.Arrival, 0))
-	}
-	for valid && len(all) < limit && err == nil {
-		var m MissingChunk
-		if m, err = parseMissingChunk(it.Key(), it.Value()); err != nil {
-			break
+	first := 0 // where the last file in all begins
+	for valid := count > 0 && it.Last(); valid; valid = it.Prev() {
+		m, err := parseMissingChunk(it.Key(), it.Value())
+		if err != nil {
+			return nil, errors.Join(err, it.Close())
+		}
+		if len(all) > 0 && m.Arrival != all[first].Arrival {
+			if len(all) >= count {
+				break
+			}
+			slices.Reverse(all[first:])
+			first = len(all)
 		}
 		all = append(all, m)
-		if valid = it.Next(); !valid || binary.BigEndian.Uint64(it.Key()[1:]) != m.Arrival {
-			valid = firstOfLast(it, missingChunkKey(nil, m.Arrival, 0))
-		}
 	}
-	if err = errors.Join(err, f.db.wrapError(it.Close())); err != nil {
-		return nil, fmt.Errorf("list missing chunks: %w", err)
-	}
-	return all, nil
+	slices.Reverse(all[first:])
+	return all, f.db.wrapError(it.Close())
 }
 
-// firstOfLast steps an iterator over the missing chunks back to the previous file. It finds the last key that is less
-// than the given one, and then seeks to the first missing chunk of the same file. It returns false if there is no
-// smaller key.
-func firstOfLast(it *pebble.Iterator, before []byte) bool {
-	if !it.SeekLT(before) {
-		return false
-	}
-	arrival := binary.BigEndian.Uint64(it.Key()[1:])
-	return it.SeekGE(missingChunkKey(make([]byte, 0, 16), arrival, 0))
+// missingOf returns the missing chunks of one file, in their order. arrival is the local serial number of its commit.
+func (f *fileStore) missingOf(arrival uint64) (chunks []MissingChunk, err error) {
+	prefix := missingChunkKey(nil, arrival, 0)[:9]
+	err = f.db.scan(prefix, func(key, value []byte) error {
+		m, err := parseMissingChunk(slices.Concat(prefix, key), value)
+		chunks = append(chunks, m)
+		return err
+	})
+	return chunks, err
 }
 
 // missingBytes adds up the sizes of a file's chunks that have yet to be fetched. arrival is the local serial number of
@@ -114,12 +129,10 @@ func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
 		return 0, ErrClosed
 	}
 	defer f.db.endCall()
-	prefix := missingChunkKey(nil, arrival, 0)[:9]
-	err = f.db.scan(prefix, func(key, value []byte) error {
-		m, err := parseMissingChunk(append(prefix[:9:9], key...), value)
+	chunks, err := f.missingOf(arrival)
+	for _, m := range chunks {
 		bytes += int64(m.Size)
-		return err
-	})
+	}
 	return bytes, err
 }
 
@@ -310,20 +323,18 @@ func (f *fileStore) writeMissingChunks(batch pebbleBatch, m *Manifest, arrival u
 // commits. It adds to batch the deletion of all entries for their missing chunks, and returns how many of the files had
 // any. The caller holds the write lock.
 func (f *fileStore) dropMissingChunks(batch pebbleBatch, arrivals map[uint64]bool) (int, error) {
-	incomplete := map[uint64]bool{}
+	incomplete := 0
 	for arrival := range arrivals {
-		prefix := missingChunkKey(nil, arrival, 0)[:9]
-		err := f.db.scan(prefix, func(key, value []byte) error {
-			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
-			if err != nil {
-				return err
-			}
-			incomplete[arrival] = true
-			return deleteMissing(batch, m)
-		})
+		chunks, err := f.missingOf(arrival)
+		for _, m := range chunks {
+			err = errors.Join(err, deleteMissing(batch, m))
+		}
 		if err != nil {
 			return 0, err
 		}
+		if len(chunks) > 0 {
+			incomplete++
+		}
 	}
-	return len(incomplete), nil
+	return incomplete, nil
 }

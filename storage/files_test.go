@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -43,6 +44,27 @@ func upload(t testing.TB, s *Store, path, data string, parents ...Hash) Draft {
 		t.Fatal(err)
 	}
 	return fileDraft(path, u, parents...)
+}
+
+func TestHashedUploadEqualsUpload(t *testing.T) {
+	t.Parallel()
+	s := openTest(t, vfs.NewMem(), "a")
+	for i, data := range []string{"", "some bytes", strings.Repeat("x", MaxChunk)} {
+		hashed, err := s.UploadHashed(t.Context(), []byte(data), sha256.Sum256([]byte(data)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		draft := fileDraft(fmt.Sprint("file", i), hashed)
+		if got := readAll(t, s, mustSave(t, s, draft)[0].Hash); string(got) != data {
+			t.Errorf("got %.20q, want %.20q", got, data)
+		}
+		if want := upload(t, s, "other", data).Content; !bytes.Equal(draft.Content, want) {
+			t.Errorf("got the manifest %q, want %q", draft.Content, want)
+		}
+	}
+	if _, err := s.UploadHashed(t.Context(), make([]byte, MaxChunk+1), ChunkID{}); !errors.Is(err, ErrTooLarge) {
+		t.Errorf("for more than a chunk, got %v, want %v", err, ErrTooLarge)
+	}
 }
 
 // readAll reads a file by its manifest.

@@ -3,14 +3,11 @@ package storage
 import (
 	"context"
 	"errors"
-	"io"
 	"maps"
 	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 // Upload is a file whose chunks are on the disk, but perhaps in no commit yet. It keeps those chunks from being
@@ -29,12 +26,12 @@ type Upload struct {
 // the commit that saves the file.
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
 
-// upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. New
-// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds most, upload
-// returns ErrTooLarge. After an error it removes what it has written.
-func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64, checkSpace func(bytes int) error) (*Upload, error) {
+// upload returns an upload with durable chunks, which stay on the disk at least until it is released. fill writes the
+// new ones to temporary files, which are moved into place only when it has ended. After an error, upload removes what it
+// has written.
+func (f *fileStore) upload(checkSpace func(bytes int) error, fill func(*Upload) error) (*Upload, error) {
 	u := &Upload{files: f, checkSpace: checkSpace, created: make(map[ChunkID]string)}
-	err := u.read(ctx, r, min(most, filesize.Max))
+	err := fill(u)
 	if err == nil {
 		err = u.moveChunks()
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 const (
@@ -27,7 +29,7 @@ const (
 // hashes and writes its chunks while it reads the next ones. All of that has ended when read returns.
 func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	writers, ctx := errgroup.WithContext(ctx)
-	readErr := u.split(ctx, r, most, writers)
+	readErr := u.split(ctx, r, min(most, filesize.Max), writers)
 	if err := writers.Wait(); err != nil { // it may have cancelled the reading
 		return err
 	}
@@ -77,6 +79,18 @@ func (u *Upload) split(ctx context.Context, r io.Reader, most int64, writers *er
 			return err
 		}
 	}
+}
+
+// takeHashed is read for a file that is one chunk at most, and has the SHA-256 sum.
+func (u *Upload) takeHashed(ctx context.Context, data []byte, sum [sha256.Size]byte) error {
+	if len(data) > MaxChunk {
+		return fmt.Errorf("%w: chunk of %d bytes", ErrTooLarge, len(data))
+	}
+	u.manifest.Size, u.manifest.SHA256 = int64(len(data)), sum
+	if err := u.files.throttleUpload(ctx, len(data)); err != nil || len(data) == 0 {
+		return err
+	}
+	return u.addChunk(ctx, 0, sum, data)
 }
 
 // chunkBuffer returns an empty buffer with room for a chunk.

@@ -124,7 +124,7 @@ func (d *Dir) CheckPart(id ID) error {
 	info, err := file.Stat()
 	var sum ID
 	if err == nil {
-		sum, err = d.hash(file, info.Size())
+		sum, err = d.hash(file, info.Size(), hashBuffer(info.Size()))
 	}
 	if err == nil && sum == id {
 		err = file.SyncData()

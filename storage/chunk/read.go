@@ -1,6 +1,7 @@
 package chunk
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -19,27 +20,43 @@ import (
 
 // File is an open chunk. Its bytes match its name.
 type File struct {
-	file vfs.File
+	file vfs.File // nil if data has all bytes
+	data *bytes.Reader
 	Size int64
 }
 
 // ReadAt implements io.ReaderAt.
-func (f *File) ReadAt(b []byte, at int64) (int, error) { return f.file.ReadAt(b, at) }
+func (f *File) ReadAt(b []byte, at int64) (int, error) {
+	if f.file == nil {
+		return f.data.ReadAt(b, at)
+	}
+	return f.file.ReadAt(b, at)
+}
 
 // Close closes the chunk.
-func (f *File) Close() error { return f.file.Close() }
+func (f *File) Close() error {
+	if f.file == nil {
+		return nil
+	}
+	return f.file.Close()
+}
 
 // Read opens a chunk and checks its bytes against its name. It moves a damaged chunk
-// away, and returns ErrNotFound then too.
+// away, and returns ErrNotFound then too. A small chunk is read only for that check.
 func (d *Dir) Read(id ID) (*File, error) {
 	file, size, err := d.open(id)
 	if err == nil {
 		var sum ID
-		if sum, err = d.hash(file, size); err == nil && sum == id {
-			return &File{file, size}, nil
-		}
-		if err == nil {
+		buffer := hashBuffer(size)
+		sum, err = d.hash(file, size, buffer)
+		switch {
+		case err != nil:
+		case sum != id:
 			err = fmt.Errorf("%w: content is that of chunk %s", datadir.ErrCorrupt, sum)
+		case int64(len(buffer)) == size:
+			return &File{data: bytes.NewReader(buffer), Size: size}, file.Close()
+		default:
+			return &File{file: file, Size: size}, nil
 		}
 		err = errors.Join(err, file.Close())
 	}
@@ -89,17 +106,19 @@ func (d *Dir) open(id ID) (vfs.File, int64, error) {
 	return file, info.Size(), nil
 }
 
-// hash returns the name that fits the bytes of a file.
-func (d *Dir) hash(file vfs.File, size int64) (id ID, err error) {
+func hashBuffer(size int64) []byte { return make([]byte, min(size, stepSize)) }
+
+// hash returns the name that fits the bytes of a file. It reads them through buffer.
+func (d *Dir) hash(file vfs.File, size int64, buffer []byte) (id ID, err error) {
 	sum := sha256.New()
-	buffer := make([]byte, min(size, stepSize))
+	content := io.NewSectionReader(file, 0, size)
 	for at := int64(0); at < size; {
-		n, err := file.ReadAt(buffer[:min(int64(len(buffer)), size-at)], at)
-		if err != nil && !errors.Is(err, io.EOF) {
-			return id, err
+		n, err := io.ReadFull(content, buffer[:min(int64(len(buffer)), size-at)])
+		if errors.Is(err, io.EOF) {
+			err = io.ErrUnexpectedEOF
 		}
-		if n == 0 {
-			return id, io.ErrUnexpectedEOF
+		if err != nil {
+			return id, err
 		}
 		sum.Write(buffer[:n])
 		at += int64(n)
