@@ -164,15 +164,10 @@ func (f *Fetcher) write(t *transfer, at int, data []byte) error {
 	if f.hasEnded(t) {
 		return nil
 	}
-	if err := f.extendPart(t, at, data); err != nil {
+	if err := f.storePiece(t, at, data); err != nil {
 		return err
 	}
 	last := at+len(data) == c.Size
-	if last {
-		if err := f.finishPart(t); err != nil {
-			return err
-		}
-	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	c.stored = at + len(data)
@@ -191,9 +186,22 @@ func (f *Fetcher) write(t *transfer, at int, data []byte) error {
 	return nil
 }
 
-// extendPart appends those bytes of a piece that the part on the disk lacks.
-func (f *Fetcher) extendPart(t *transfer, at int, data []byte) error {
-	size := int(f.store.PartSize(t.chunk.ID))
+// storePiece adds a piece to the part on the disk. A chunk that comes in one piece needs no part, unless it has one.
+func (f *Fetcher) storePiece(t *transfer, at int, data []byte) error {
+	c := t.chunk
+	size := int(f.store.PartSize(c.ID))
+	if size == 0 && len(data) == c.Size {
+		_, err := f.store.PutMissingChunk(f.life, c.ID, data)
+		return f.noteStored(t, err)
+	}
+	if err := f.extendPart(t, size, at, data); err != nil || at+len(data) < c.Size {
+		return err
+	}
+	return f.noteStored(t, f.store.FinishPart(c.ID))
+}
+
+// extendPart appends those bytes of a piece that the part on the disk lacks, which has size bytes.
+func (f *Fetcher) extendPart(t *transfer, size, at int, data []byte) error {
 	if size < at { // the store has made room for other parts
 		return errMixed
 	}
@@ -207,10 +215,9 @@ func (f *Fetcher) extendPart(t *transfer, at int, data []byte) error {
 	return nil
 }
 
-// finishPart verifies the chunk of t, and makes it readable.
-func (f *Fetcher) finishPart(t *transfer) error {
+// noteStored takes the result of verifying and storing the whole chunk of t, and returns what it means for the transfer.
+func (f *Fetcher) noteStored(t *transfer, err error) error {
 	c := t.chunk
-	err := f.store.FinishPart(c.ID)
 	switch {
 	case errors.Is(err, storage.ErrInvalid):
 		return f.blame(t, err)
