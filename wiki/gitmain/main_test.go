@@ -265,6 +265,34 @@ func TestPushOfHistory(t *testing.T) {
 }
 
 // TestMovedFile moves uploaded files by git. The wiki can't show the name of the author.
+func TestRenamedFileKeepsItsBlobUnlessItChanges(t *testing.T) {
+	t.Parallel()
+	w := newWiki(t)
+	save := func(name, text string, from *storage.Source) *storage.Source {
+		upload, err := w.store.Upload(t.Context(), strings.NewReader(text), 1<<20)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer upload.Release()
+		draft := storage.Draft{Kind: storage.KindFile, Path: name, Content: upload.Manifest().Encode(), From: from, Author: storage.Ident{Name: "Ann"}}
+		saved, err := w.store.Save(t.Context(), draft)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &storage.Source{Path: name, Commit: saved[0].Hash}
+	}
+	old := save("old.png", "a picture", nil)
+	w.clone("a")
+	save("same.png", "a picture", old)
+	save("edited.png", "A picture", old)
+	b := w.clone("b")
+	for file, want := range map[string]string{"same.png": "a picture", "edited.png": "A picture"} {
+		if got := w.read(b, file); got != want {
+			t.Errorf("%s has %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestMovedFile(t *testing.T) {
 	t.Parallel()
 	w := newWiki(t)

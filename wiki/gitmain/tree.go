@@ -208,9 +208,7 @@ func (b *builder) fileBlob(c *gitrepo.Change, name page.FileName, heads []storag
 	if err != nil || !f.Live || isLarge(f.Shown) {
 		return blob, nil, err
 	}
-	content := b.cfg.Store.OpenFile(f.Shown.Manifest)
-	blob, err = format.HashFile(f.Shown.Manifest.Size, content)
-	if err = errors.Join(err, content.Close()); err != nil {
+	if blob, err = b.hashFile(c, f.Shown); err != nil {
 		return blob, nil, err
 	}
 	c.PutFile(blob, f.Shown.Hash, f.Shown.Manifest.Size)
@@ -220,6 +218,35 @@ func (b *builder) fileBlob(c *gitrepo.Change, name page.FileName, heads []storag
 		}
 	}
 	return blob, others, nil
+}
+
+// hashFile returns the blob of a version of a file. It reads no file that was only renamed.
+func (b *builder) hashFile(c *gitrepo.Change, v *page.FileVersion) (storage.Hash, error) {
+	if blob, found := b.blobBeforeRename(c, v); found {
+		return blob, nil
+	}
+	content := b.cfg.Store.OpenFile(v.Manifest)
+	blob, err := format.HashFile(v.Manifest.Size, content)
+	return blob, errors.Join(err, content.Close())
+}
+
+// blobBeforeRename returns the blob that main has under the old name of a renamed file, if it holds the bytes of v.
+func (b *builder) blobBeforeRename(c *gitrepo.Change, v *page.FileVersion) (blob storage.Hash, found bool) {
+	if v.From == nil {
+		return blob, false
+	}
+	file, _ := gitPath(v.From.Path)
+	_, tree := c.Tip()
+	blob, err := c.BlobAt(tree, file)
+	if err != nil || blob.IsZero() {
+		return blob, false
+	}
+	o, err := c.Object(blob)
+	if err != nil || o.File.IsZero() {
+		return blob, false
+	}
+	old, err := manifestOf(b.cfg.Store, o.File)
+	return blob, err == nil && slices.Equal(old.Chunks, v.Manifest.Chunks)
 }
 
 // commit makes the commit of main, unless nothing has changed.
