@@ -85,7 +85,7 @@ func (n *Node) compareWith(t *testing.T, dir string) error {
 		}
 		want[listed.Name.File()] = string(p.Text)
 	}
-	files, _, filesErr := n.wiki.Pages.FileNames("", page.MaxList)
+	files, _, filesErr := n.wiki.Pages.FileNames("", "", page.MaxList)
 	for _, name := range files {
 		want[name.Disk()] = ""
 	}

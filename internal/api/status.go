@@ -67,6 +67,8 @@ type Folder struct {
 	Guarded []string `json:"-"`
 	// Unshared counts the open files of which other nodes are not told, because there are too many.
 	Unshared int `json:"-"`
+	// Skipped are the directories that count as a system's by a name which people may have chosen, such as Recycler.
+	Skipped []string `json:"-"`
 	// Withheld marks those of Unfit that hold secrets.
 	Withheld map[string]bool `json:"-"`
 	// Advice says how to go on with those of them that need more than another name or content.

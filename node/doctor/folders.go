@@ -33,6 +33,10 @@ func (n *Node) folderFindings() (all []api.Finding) {
 		if len(s.Guarded) > 0 {
 			all = append(all, advise(api.LevelOK, about, "read-only, because they are open elsewhere: "+words.List(s.Guarded), ""))
 		}
+		if len(s.Skipped) > 0 {
+			all = append(all, advise(api.LevelNote, about, "not synced, because systems keep their own files under such names: "+words.List(s.Skipped),
+				"if one of these directories is yours, rename it"))
+		}
 		if s.Unshared > 0 {
 			all = append(all, advise(api.LevelNote, about, "other nodes do not know that these are open: "+words.Count(s.Unshared, "file"),
 				"close some, and delete the lock files of programs that have crashed"))

@@ -63,7 +63,7 @@ func (c *Catalog) enterNames(ctx context.Context) (unparsed []page.Name, err err
 
 func (c *Catalog) enterFiles(ctx context.Context) error {
 	for after := ""; ctx.Err() == nil; {
-		list, next, err := c.pages.FileNames(after, page.MaxList)
+		list, next, err := c.pages.FileNames("", after, page.MaxList)
 		if err != nil {
 			return err
 		}

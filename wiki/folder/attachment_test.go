@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -146,4 +147,20 @@ func (s *shared) stat(file string) fs.FileInfo {
 func (s *shared) age(file string, by time.Duration) {
 	s.t.Helper()
 	s.must(os.Chtimes(s.path(file), time.Time{}, time.Now().Add(-by)))
+}
+
+func TestStartFindsAttachmentsThatChangedInTheWiki(t *testing.T) {
+	t.Parallel()
+	s := share(t, nil)
+	first := map[page.FileName]storage.Hash{}
+	for _, name := range []page.FileName{"Same.bin", "Newer.bin", "Old.bin"} {
+		first[name] = s.upload(name, string(name))
+		s.awaitFile(string(name), binary(string(name)))
+	}
+	s.awaitRest()
+	s.close()
+	s.upload("Newer.bin", "second", first["Newer.bin"])
+	s.renameFile("Old.bin", "Moved.bin", "")
+	s.open()
+	s.awaitEntries("Moved.bin=Old.bin", "Newer.bin=second", "Same.bin=Same.bin")
 }

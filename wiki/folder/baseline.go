@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"strings"
@@ -90,9 +91,9 @@ type baselines struct {
 
 	mu      sync.Mutex // guards all below
 	all     map[string]*baseline
-	sums    map[uint64][]string // the known files, by the start of their checksums
-	fresh   map[string]bool     // the files that are not known
-	held    map[string]string   // HeldAt → path
+	sums    pathIndex         // the known files, by the start of their checksums
+	fresh   map[string]bool   // the files that are not known
+	held    map[string]string // HeldAt → path
 	unsaved map[string]bool
 
 	spellings spellings
@@ -100,8 +101,8 @@ type baselines struct {
 
 func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, unsaved: map[string]bool{}}
-	n.sums, n.fresh, n.held = map[uint64][]string{}, map[string]bool{}, map[string]string{}
-	n.spellings = spellings{owners: map[string][]string{}, waiting: map[string][]string{}, directories: directories{}}
+	n.fresh, n.held = map[string]bool{}, map[string]string{}
+	n.spellings = spellings{seed: maphash.MakeSeed(), waiting: map[string][]string{}, directories: directories{}}
 	states, err := store.ReadState(prefix)
 	if err != nil {
 		return nil, fmt.Errorf("read the baselines of the folder: %w", err)
@@ -109,9 +110,12 @@ func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 	for _, s := range states {
 		var stored storedBaseline
 		if json.Unmarshal(s.Value, &stored) == nil { // otherwise the file counts as new
-			e := stored.baseline
+			git, e := strings.Clone(s.Name[len(prefix):]), stored.baseline
 			e.File = cmp.Or(stored.OnDisk, e.File)
-			n.index(s.Name[len(prefix):], &e)
+			if strings.HasSuffix(git, e.File) { // they share their memory
+				e.File = git[len(git)-len(e.File):]
+			}
+			n.index(git, &e)
 		}
 	}
 	return n, nil
@@ -183,10 +187,7 @@ func (n *baselines) index(path string, e *baseline) {
 		delete(n.held, before.HeldAt)
 	}
 	if before != nil && before.known() && !keepsSum {
-		start := before.Sum.start()
-		if n.sums[start] = slices.DeleteFunc(n.sums[start], func(other string) bool { return other == path }); len(n.sums[start]) == 0 {
-			delete(n.sums, start)
-		}
+		n.sums.remove(before.Sum.start(), path)
 	}
 	if e == nil {
 		return
@@ -198,7 +199,7 @@ func (n *baselines) index(path string, e *baseline) {
 	if !e.known() {
 		n.fresh[path] = true
 	} else if !keepsSum {
-		n.sums[e.Sum.start()] = append(n.sums[e.Sum.start()], path)
+		n.sums.add(e.Sum.start(), path)
 	}
 }
 
@@ -218,9 +219,11 @@ func (n *baselines) uncheck() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for path, e := range n.all {
-		again := *e
-		again.checked = false
-		n.all[path] = &again
+		if e.checked {
+			again := *e
+			again.checked = false
+			n.all[path] = &again
+		}
 	}
 }
 
@@ -235,7 +238,7 @@ func (n *baselines) dropLost() {
 	}
 	for _, e := range n.byFile() {
 		switch {
-		case isLost(e.Heads):
+		case !n.isCurrent(e) && isLost(e.Heads): // the heads lie close together, and the revisions do not
 			n.set(e.git, nil)
 		case slices.ContainsFunc(e.Older, isLost):
 			shorter := *e.baseline
@@ -243,6 +246,12 @@ func (n *baselines) dropLost() {
 			n.set(e.git, &shorter)
 		}
 	}
+}
+
+// isCurrent reports whether a file showed the only head of its page when they were last equal.
+func (n *baselines) isCurrent(e filed) bool {
+	heads, err := n.store.Heads(e.git)
+	return err == nil && len(heads) == 1 && heads[0].Kind != storage.KindDelete && slices.Equal(e.Heads, []storage.Hash{heads[0].Hash})
 }
 
 // heldAt returns the path whose file is held at another, or "".
@@ -300,7 +309,7 @@ func (n *baselines) at(file string) (paths []string) {
 func (n *baselines) withSum(sum checksum) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(n.sums[sum.start()]), func(git string) bool { return n.all[git].Sum != sum })
+	return slices.DeleteFunc(n.sums.find(sum.start()), func(git string) bool { return n.all[git].Sum != sum })
 }
 
 // paths returns the paths whose baselines fulfil a condition.

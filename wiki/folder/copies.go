@@ -84,6 +84,14 @@ func (c *copies) of(git string) []conflictedCopy {
 	return c.find(func(row conflictedCopy) bool { return row.Of == git })
 }
 
+// concern reports whether the attachment at a git path was last seen in conflict, or has a copy.
+func (c *copies) concern(git string) bool {
+	c.mu.Lock()
+	isInConflict := c.conflicts[git]
+	c.mu.Unlock()
+	return isInConflict || len(c.of(git)) > 0
+}
+
 // at returns the copy that was written to a path.
 func (c *copies) at(file string) (row conflictedCopy, found bool) {
 	c.mu.Lock()

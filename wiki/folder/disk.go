@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -39,7 +40,7 @@ func (s *checksum) UnmarshalText(text []byte) error {
 type diskFile struct {
 	there bool
 	dir   bool   // a folder has its name
-	raw   []byte // of a page
+	raw   []byte // of a page, or a small attachment
 	sum   checksum
 	size  int64
 	time  int64 // modification time in nanoseconds
@@ -97,7 +98,10 @@ func look(root *os.Root, file string) (*diskFile, error) {
 	return &diskFile{there: true, size: info.Size(), time: info.ModTime().UnixNano()}, nil
 }
 
-// read returns a file with its hash, and for a page with its bytes.
+// maxKept is the size up to which the bytes of an attachment stay in memory until it is saved, so that it is read once.
+const maxKept = 256 << 10
+
+// read returns a file with its hash, and a page or small attachment also with its bytes.
 func read(root *os.Root, file string, isPage bool) (*diskFile, error) {
 	return readChecked(root, file, isPage, func(io.ReaderAt, int64) error { return nil })
 }
@@ -122,25 +126,42 @@ func readChecked(root *os.Root, file string, isPage bool, check func(io.ReaderAt
 		return nil, err
 	}
 	defer in.Close()
-	if err := check(in, d.size); err != nil {
-		return nil, err
-	}
-	sum := sha256.New()
-	if isPage {
-		d.raw, err = io.ReadAll(io.LimitReader(in, d.size+1))
-		sum.Write(d.raw)
+	if isPage || d.size <= maxKept {
+		err = d.keep(in, check)
 	} else {
-		_, err = io.Copy(sum, in)
+		err = d.hash(in, check)
 	}
 	if err != nil {
 		return nil, err
 	}
-	sum.Sum(d.sum[:0])
 	after, err := in.Stat()
 	if err == nil && (after.Size() != d.size || after.ModTime().UnixNano() != d.time) {
 		err = errChanged
 	}
 	return d, err
+}
+
+// keep reads the bytes of a file into d, and checks them.
+func (d *diskFile) keep(in io.Reader, check func(io.ReaderAt, int64) error) error {
+	d.raw = make([]byte, d.size)
+	if _, err := io.ReadFull(in, d.raw); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return errChanged
+	} else if err != nil {
+		return err
+	}
+	d.sum = sha256.Sum256(d.raw)
+	return check(bytes.NewReader(d.raw), d.size)
+}
+
+// hash is keep for a file whose bytes d does not hold.
+func (d *diskFile) hash(in *os.File, check func(io.ReaderAt, int64) error) error {
+	if err := check(in, d.size); err != nil {
+		return err
+	}
+	sum := sha256.New()
+	_, err := io.Copy(sum, in)
+	sum.Sum(d.sum[:0])
+	return err
 }
 
 // text returns the text of a page as it is saved.

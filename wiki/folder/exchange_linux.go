@@ -3,6 +3,7 @@ package folder
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 
@@ -28,14 +29,14 @@ func moveNew(root *os.Root, from, to string) error {
 }
 
 func renameat(root *os.Root, from, to string, flags uint) error {
-	dir, err := root.Open(path.Dir(from))
+	dir, err := openParent(root, from)
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
 	target := dir
 	if path.Dir(to) != path.Dir(from) {
-		if target, err = root.Open(path.Dir(to)); err != nil {
+		if target, err = openParent(root, to); err != nil {
 			return err
 		}
 		defer target.Close()
@@ -50,4 +51,13 @@ func renameat(root *os.Root, from, to string, flags uint) error {
 		return fmt.Errorf("rename %s: %w", from, err)
 	}
 	return nil
+}
+
+// openParent opens the directory of a file. If that has gone, as it does with its last file, the error is errChanged.
+func openParent(root *os.Root, file string) (*os.File, error) {
+	dir, err := root.Open(path.Dir(file))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, errChanged
+	}
+	return dir, err
 }

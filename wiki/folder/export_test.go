@@ -107,3 +107,19 @@ func (f *Folder) Crash() error {
 	f.done.Wait()
 	return errors.Join(err, f.baselines.save())
 }
+
+func TestMoveWithoutDirectoryIsRepeated(t *testing.T) {
+	root, err := os.OpenRoot(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer root.Close()
+	if err := root.WriteFile("file", nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	for from, to := range map[string]string{"gone/file": "other", "file": "gone/file"} {
+		if err := moveNew(root, from, to); !errors.Is(err, errChanged) {
+			t.Errorf("from %s to %s: got %v, want %v", from, to, err, errChanged)
+		}
+	}
+}

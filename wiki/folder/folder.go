@@ -122,6 +122,7 @@ type Folder struct {
 	unfit    map[string]string
 	withheld map[string]bool   // those of them that hold secrets
 	advice   map[string]string // for some of them
+	skipped  map[string]bool   // see noteSkipped
 	last     time.Time
 	started  bool
 	failures map[string]error // by git path; "" stands for the folder
@@ -205,7 +206,7 @@ func open(cfg Config) (*Folder, error) {
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
 		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{},
-		walked: map[string]bool{}, made: made, copies: copies, guards: guards,
+		walked: map[string]bool{}, skipped: map[string]bool{}, made: made, copies: copies, guards: guards,
 	}
 	f.pairing.folder, f.unfinished, f.claims = f, newUnfinished(), newClaimer(f)
 	f.takenAway = lru.New[string, takenAway](maxTakenAway, nil)
@@ -256,6 +257,7 @@ func (f *Folder) Status() Status {
 	}
 	s.Changed, s.Unfit, s.OneSide = f.last, maps.Clone(f.unfit), len(f.unfit)+absent
 	s.Withheld, s.Advice = maps.Clone(f.withheld), maps.Clone(f.advice)
+	s.Skipped = slices.Sorted(maps.Keys(f.skipped))
 	return s
 }
 
@@ -359,12 +361,12 @@ func (f *Folder) pagesBelow() (paths []string, err error) {
 		}
 	}
 	for after := ""; ; {
-		list, next, err := f.cfg.Pages.Files(f.names.prefix, after, page.MaxList)
+		list, next, err := f.cfg.Pages.FileNames(f.names.prefix, after, page.MaxList)
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range list {
-			paths = append(paths, p.Name.Path())
+		for _, name := range list {
+			paths = append(paths, name.Path())
 		}
 		if after = next; next == "" {
 			return slices.Compact(paths), nil

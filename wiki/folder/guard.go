@@ -120,8 +120,8 @@ func (g *guards) follow(root *os.Root, git, file string) error {
 	return g.undo(root, git, file)
 }
 
-// pause keeps the guard of a git path as it is until resume is called. A new file takes its mode from the old one, so
-// a guard that ended in between would leave the new file read-only.
+// pause keeps the guard of a git path as it is until resume is called, so that the node can replace, rename or remove its
+// file. A guard that began or ended in between would leave the new file read-only, or a notice in a directory that is to go.
 func (g *guards) pause(git string) (resume func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

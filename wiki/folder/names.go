@@ -22,6 +22,15 @@ var systemDirs = []string{
 	"network trash folder", "temporary items", "lost+found",
 }
 
+func isSystemDir(name string) bool {
+	return slices.ContainsFunc(systemDirs, func(dir string) bool { return len(dir) == len(name) && strings.EqualFold(dir, name) })
+}
+
+// mayBeMistaken reports whether a directory counts as a system's, although people may have chosen its name.
+func mayBeMistaken(name string) bool {
+	return strings.EqualFold(name, "recycler") || strings.EqualFold(name, "temporary items")
+}
+
 // temporary matches the names of the files that editors, office programs, browsers and systems keep for a while.
 var temporary = regexp.MustCompile(`(?is)^(~\$.*|~syncthing~.*|\.[#_].*|\.~lock\..*#|#.*#|.*~|thumbs\.db|desktop\.ini)$`)
 
@@ -32,8 +41,7 @@ var temporaryEnding = regexp.MustCompile(`(?i)^\.(sw[a-p]|tmp|part|crdownload|la
 // a recycle bin or snapshot.
 func IsTemporary(file string) bool {
 	for part := range strings.SplitSeq(file, "/") {
-		isSystemDir := func(name string) bool { return len(name) == len(part) && strings.EqualFold(name, part) }
-		if ending := path.Ext(part); slices.ContainsFunc(systemDirs, isSystemDir) || strings.HasPrefix(ending, ".sb-") && temporaryEnding.MatchString(ending) {
+		if ending := path.Ext(part); isSystemDir(part) || strings.HasPrefix(ending, ".sb-") && temporaryEnding.MatchString(ending) {
 			return true
 		}
 	}

@@ -139,6 +139,9 @@ func (q *queue) work() {
 		} else {
 			delete(q.jobs, path)
 		}
+		if len(q.jobs) == 0 { // a map keeps the memory of its largest size
+			q.jobs, q.ready = map[string]*job{}, nil
+		}
 	}
 }
 

@@ -77,6 +77,7 @@ func (f *Folder) moveFile(c *compared, old filed) (*diskFile, error) {
 
 // removeFile removes the file of c, and the directories that were there only for it.
 func (f *Folder) removeFile(c *compared) error {
+	defer f.guards.pause(c.shown.git)()
 	if err := f.guards.follow(c.root, c.shown.git, c.baseline.File); err != nil { // its notice would keep the directory
 		return err
 	}
@@ -140,6 +141,7 @@ func (p *pairing) handOver(ctx context.Context, c *compared, git, base string) e
 		next.Heads = now.from
 	}
 	next.Erased = c.erasures.Count(next.Heads)
+	defer f.guards.pause(c.shown.git)()
 	if err := f.guards.follow(c.root, c.shown.git, old.File); err != nil {
 		return err
 	}

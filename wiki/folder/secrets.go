@@ -14,15 +14,19 @@ func (f *Folder) checkPlace(c *compared) error {
 	if !c.disk.there && !c.shown.live {
 		return nil
 	}
-	file := filepath.FromSlash(c.baseline.File)
-	err := secret.CheckData(f.cfg.Dir, file)
-	if err == nil {
-		err = secret.Files(f.cfg.Secrets).Check(filepath.Join(f.cfg.Dir, file))
-	}
+	err := f.checkPath(c.baseline.File)
 	if err != nil && c.shown.live {
 		return fmt.Errorf("%w; the wiki already has a file of this name, so replace the secret if that holds it", err)
 	}
 	return err
+}
+
+func (f *Folder) checkPath(file string) error {
+	file = filepath.FromSlash(file)
+	if err := secret.CheckData(f.cfg.Dir, file); err != nil {
+		return err
+	}
+	return secret.Files(f.cfg.Secrets).Check(filepath.Join(f.cfg.Dir, file))
 }
 
 func isSecret(err error) bool {

@@ -57,6 +57,23 @@ func TestSecretsStayOut(t *testing.T) {
 	}
 }
 
+func TestSyncedFileThatBecomesSecretIsListed(t *testing.T) {
+	t.Parallel()
+	s := share(t, nil)
+	s.save("token.bin", "first")
+	s.awaitAttachment("token.bin", "first")
+	s.awaitRest()
+	s.close()
+	s.cfg.Secrets = []string{s.path("token.bin")}
+	s.open()
+	s.await("the list of secrets", func() error {
+		if got := s.sync.Status().Withheld; !got["token.bin"] {
+			return fmt.Errorf("got %v, want token.bin", got)
+		}
+		return nil
+	})
+}
+
 // TestUnfinishedBackupIsNoLeftover: backups are written under names that resemble the folder's own temporary files.
 func TestUnfinishedBackupIsNoLeftover(t *testing.T) {
 	t.Parallel()

@@ -3,6 +3,7 @@ package folder_test
 import (
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -153,4 +154,15 @@ func TestRenamedDirectoryRaisesNoAlarm(t *testing.T) {
 	if got := s.pages.RenamedTo(page.FilesFolder + "Clients/0/7.dat"); got != page.FilesFolder+"Customers/0/7.dat" {
 		t.Errorf("got the new name %q, want Customers/0/7.dat", got)
 	}
+}
+
+func TestDirectoriesThatMayBeMistakenAreListed(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"Suppliers/Recycler/Offer.md": "offer\n", "Photos/@eaDir/a.jpg": "thumbnail"})
+	s.await("the skipped directories", func() error {
+		if got, want := s.sync.Status().Skipped, []string{"Suppliers/Recycler"}; !slices.Equal(got, want) {
+			return fmt.Errorf("got %q, want %q", got, want)
+		}
+		return nil
+	})
 }

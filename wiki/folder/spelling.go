@@ -2,6 +2,7 @@ package folder
 
 import (
 	"fmt"
+	"hash/maphash"
 	"os"
 	"path"
 	"slices"
@@ -57,6 +58,7 @@ func (p *pairing) pathOf(file string) (git string, err error) {
 	twins := f.baselines.twinsOf(file)
 	known := f.baselines.get(git)
 	switch {
+	case known != nil && known.File == file: // the node has written it just now
 	case known != nil && f.listed(known.File):
 		return "", errSameName(known.File)
 	case known == nil && caseless && len(twins) > 0:
@@ -153,7 +155,8 @@ func (p *pairing) acceptedName(root *os.Root, git, usual string) (string, error)
 
 // spellings finds baselines by the folded paths of their files. The lock of the baselines guards it.
 type spellings struct {
-	owners  map[string][]string // git paths
+	seed    maphash.Seed
+	owners  pathIndex
 	waiting map[string][]string // git paths that have no file, because another spelling has its place
 	freed   []string            // those of them whose place has since become free
 
@@ -168,17 +171,13 @@ func (s *spellings) move(git string, before, after *baseline) {
 	if before != nil {
 		s.directories.add(git, before.File, -1)
 		key := filesys.Fold(before.File)
-		s.owners[key] = slices.DeleteFunc(s.owners[key], func(owner string) bool { return owner == git })
-		if len(s.owners[key]) == 0 {
-			delete(s.owners, key)
-		}
+		s.owners.remove(maphash.String(s.seed, key), git)
 		s.freed = append(s.freed, s.waiting[key]...)
 		delete(s.waiting, key)
 	}
 	if after != nil {
 		s.directories.add(git, after.File, 1)
-		key := filesys.Fold(after.File)
-		s.owners[key] = append(s.owners[key], git)
+		s.owners.add(maphash.String(s.seed, filesys.Fold(after.File)), git)
 	}
 }
 
@@ -190,7 +189,7 @@ func (n *baselines) twinsOf(file string) []filed {
 }
 
 func (n *baselines) twinsLocked(file string) (twins []filed) {
-	for _, git := range n.spellings.owners[filesys.Fold(file)] {
+	for _, git := range n.spellings.owners.find(maphash.String(n.spellings.seed, filesys.Fold(file))) {
 		if filesys.SameButForCase(n.all[git].File, file) {
 			twins = append(twins, filed{n.all[git], git})
 		}

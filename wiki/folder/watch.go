@@ -176,6 +176,7 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 			return nil
 		case file != "." && ignored(file):
 			if d.IsDir() {
+				f.noteSkipped(file)
 				return fs.SkipDir
 			}
 			if isLock(file) {
@@ -198,6 +199,15 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 	}
 }
 
+// noteSkipped lists an ignored directory until the next scan, if its files may be missed.
+func (f *Folder) noteSkipped(dir string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if mayBeMistaken(path.Base(dir)) {
+		f.skipped[dir] = true
+	}
+}
+
 // scan adds the files that changed, and those that vanished. If all is set, it adds every
 // file and page.
 func (f *Folder) scan(all bool) {
@@ -211,13 +221,14 @@ func (f *Folder) scan(all bool) {
 	clear(f.unfit)
 	clear(f.withheld)
 	clear(f.advice)
+	clear(f.skipped)
 	f.mu.Unlock()
 	for _, what := range unfit {
 		f.jobs.Add(what, 0)
 	}
 	f.created.clear()
 	f.addFetched()
-	f.scanFiles(all)
+	settled := f.scanFiles(all)
 	if !all {
 		return
 	}
@@ -225,15 +236,14 @@ func (f *Folder) scan(all bool) {
 	if err != nil {
 		f.cfg.Logger.Error("list pages for the folder", "err", err)
 	}
-	for _, git := range pages {
-		f.jobs.Add(git, 0)
-	}
+	f.jobs.AddAll(slices.DeleteFunc(pages, func(git string) bool { return settled[git] }), 0)
 }
 
-// scanFiles queues the files that changed or vanished, or all of them.
-func (f *Folder) scanFiles(all bool) {
+// scanFiles queues the files that changed or vanished. If all is set, it also queues the others, except for the
+// attachments that it finds settled and returns.
+func (f *Folder) scanFiles(all bool) (settled map[string]bool) {
 	var due []string
-	placed, seen := map[string]bool{}, map[string]bool{}
+	placed, seen, settled := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	known := f.baselines.byFile() // the walk takes the unchanged ones out
 	f.polling = false
 	f.walk(".", func(file string, d fs.DirEntry) {
@@ -241,7 +251,12 @@ func (f *Folder) scanFiles(all bool) {
 			seen[file] = true
 		}
 		info, err := d.Info()
-		if n, ok := known[file]; ok && !all && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time {
+		n, isKnown := known[file]
+		isUnchanged := isKnown && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time
+		if isUnchanged && all && f.isSettled(n) {
+			settled[n.git] = true
+		}
+		if isUnchanged && (!all || settled[n.git]) {
 			delete(known, file)
 			return
 		}
@@ -262,4 +277,17 @@ func (f *Folder) scanFiles(all bool) {
 		}
 	}
 	f.jobs.AddAll(due, 0)
+	return settled
+}
+
+// isSettled reports whether an unchanged file is an attachment for which a comparison would find nothing to do or to
+// note. It reads no revision, so that a node with a large drive starts quickly.
+func (f *Folder) isSettled(n filed) bool {
+	if isPagePath(n.git) || n.Doubted || n.HeldAt != "" || n.Erased > 0 || f.showsErased(n.baseline) || f.copies.concern(n.git) {
+		return false
+	}
+	f.mu.Lock()
+	isNoted := f.departed[path.Base(n.git)][n.git] || !f.gone[n.git].IsZero() || f.allowed[n.git] || f.failures[n.git] != nil
+	f.mu.Unlock()
+	return !isNoted && f.baselines.isCurrent(n) && f.checkPath(n.File) == nil
 }

@@ -199,6 +199,19 @@ func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) 
 	if err := cmp.Or(f.checkOrigin(c), f.checkSize(c.disk.size)); err != nil {
 		return page.Saved{}, err
 	}
+	if c.disk.raw == nil {
+		return f.saveFromDisk(ctx, c)
+	}
+	upload, err := f.cfg.Store.UploadHashed(ctx, c.disk.raw, c.disk.sum)
+	if err != nil {
+		return page.Saved{}, err
+	}
+	saved, err := f.saveUpload(ctx, c, upload.Manifest(), bytes.NewReader(c.disk.raw))
+	return saved, errors.Join(err, upload.Release())
+}
+
+// saveFromDisk reads the attachment of c again, and saves it if it still has the bytes that were compared.
+func (f *Folder) saveFromDisk(ctx context.Context, c *compared) (page.Saved, error) {
 	in, err := c.root.Open(c.baseline.File)
 	if errors.Is(err, fs.ErrNotExist) {
 		return page.Saved{}, errChanged

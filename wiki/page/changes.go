@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"sync/atomic"
 
 	"github.com/erwik/erwik/storage"
@@ -162,13 +163,22 @@ func (s *Service) changed(ctx context.Context, c storage.Arrival) (*Page, error)
 	if !ok {
 		return nil, nil
 	}
-	f, err := s.FileAt(name, heads)
-	if err != nil {
-		return nil, err
+	return s.changedFile(name, heads)
+}
+
+// changedFile describes a file for the feed. It reads no manifest, since each follower calls it for each upload.
+func (s *Service) changedFile(name FileName, heads []storage.Head) (*Page, error) {
+	f, kinds := s.outlineFile(name, heads)
+	v := &View{Heads: f.Heads, Live: f.Live, Conflict: f.Conflict, Distinct: 1}
+	if f.Conflict {
+		v.Distinct = len(kinds)
 	}
-	v := &View{Heads: f.Heads, Live: f.Live, Conflict: f.Conflict, Distinct: max(1, len(f.Versions))}
-	if f.Shown != nil {
-		v.Latest = f.Shown.Commit
+	if i := slices.IndexFunc(kinds, func(h storage.Head) bool { return h.Kind == storage.KindFile }); i >= 0 {
+		shown, err := s.store.Revision(kinds[i].Hash)
+		if err != nil {
+			return nil, fmt.Errorf("read file %q: %w", name, err)
+		}
+		v.Latest = shown.Commit
 	}
 	return &Page{Name: Name(name.Shown()), View: v, File: true}, nil
 }

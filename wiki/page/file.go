@@ -54,21 +54,8 @@ func (s *Service) File(name FileName) (*File, error) {
 
 // FileAt reads a file at given heads, which need not be the current ones.
 func (s *Service) FileAt(name FileName, heads []storage.Head) (*File, error) {
-	f := &File{Name: name, Heads: hashes(heads)}
-	var kinds []storage.Head // the first of each that differ
-	for _, h := range heads {
-		if h.Kind == storage.KindFile && s.isErased(h.Hash) {
-			f.erased = true
-			continue
-		}
-		same := func(k storage.Head) bool { return k.Kind == h.Kind && k.Sum == h.Sum }
-		if !slices.ContainsFunc(kinds, same) {
-			kinds = append(kinds, h)
-		}
-		f.Live = f.Live || h.Kind == storage.KindFile
-	}
-	f.Conflict = f.Live && len(kinds) > 1
-	for _, h := range kinds[:min(len(kinds), MaxShown)] {
+	f, kinds := s.outlineFile(name, heads)
+	for _, h := range kinds {
 		v, err := s.fileVersion(h.Hash)
 		if errors.Is(err, storage.ErrErased) && s.isErased(h.Hash) { // just now
 			return s.FileAt(name, heads)
@@ -84,6 +71,24 @@ func (s *Service) FileAt(name FileName, heads []storage.Head) (*File, error) {
 		}
 	}
 	return f, nil
+}
+
+// outlineFile returns what the heads alone say of a file, and the first of each kind of them that readers are shown.
+func (s *Service) outlineFile(name FileName, heads []storage.Head) (f *File, kinds []storage.Head) {
+	f = &File{Name: name, Heads: hashes(heads)}
+	for _, h := range heads {
+		if h.Kind == storage.KindFile && s.isErased(h.Hash) {
+			f.erased = true
+			continue
+		}
+		same := func(k storage.Head) bool { return k.Kind == h.Kind && k.Sum == h.Sum }
+		if !slices.ContainsFunc(kinds, same) {
+			kinds = append(kinds, h)
+		}
+		f.Live = f.Live || h.Kind == storage.KindFile
+	}
+	f.Conflict = f.Live && len(kinds) > 1
+	return f, kinds[:min(len(kinds), MaxShown)]
 }
 
 func (s *Service) fileVersion(h storage.Hash) (*FileVersion, error) {
@@ -147,9 +152,9 @@ func (s *Service) FindFiles(prefix, text, after string, limit int) (files []*Fil
 	})
 }
 
-// FileNames lists the names of all live files, after a cursor. It reads only the heads.
-func (s *Service) FileNames(after string, limit int) (names []FileName, next string, err error) {
-	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files("", after, limit) }
+// FileNames is Files for the names alone. It reads only the heads.
+func (s *Service) FileNames(prefix, after string, limit int) (names []FileName, next string, err error) {
+	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files(prefix, after, limit) }
 	return collect(after, limit, read, func(p storage.PathHeads) (FileName, bool, error) {
 		name, ok := FileOfPath(p.Path)
 		return name, ok && s.hasFile(p.Heads), nil

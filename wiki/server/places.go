@@ -37,7 +37,7 @@ func (p places) IsOccupied(folder string) (bool, error) {
 		return true, nil
 	}
 	for after := ""; ; { // files first, since the list of pages has to pass them all
-		files, next, err := pages.Files(folder+"/", after, 1)
+		files, next, err := pages.FileNames(folder+"/", after, 1)
 		if err != nil || len(files) > 0 {
 			return len(files) > 0, err
 		}
