@@ -15,12 +15,14 @@ import (
 
 const driveMethod = "Two nodes with a folder each, and two Syncthings with their default watcher, on loopback. Files of 10 to 30 KB of " +
 	"random bytes, 20 in a directory, are moved into the first folder. CPU is that of both ends, until the second folder has all files " +
-	"and both are idle. Memory is the anonymous memory of the end that has more, a minute after a restart."
+	"and both are idle. Memory is the anonymous memory of the end that has more, as the median of the second minute after a restart."
 
 const (
 	fewFiles, manyFiles = 4_000, 40_000
 	// driveSaves is how many saves of a spreadsheet are timed.
 	driveSaves = 3
+	// memorySamples is how often the memory is read within a minute.
+	memorySamples = 15
 	// drivePatience bounds each wait for the other folder.
 	drivePatience = 20 * time.Minute
 )
@@ -120,10 +122,12 @@ func (d *drive) measureMany(costs *driveCosts) (err error) {
 		return err
 	}
 	time.Sleep(time.Minute)
-	for _, end := range d.ends {
-		end.rest()
-		costs.memory = max(costs.memory, end.anonymous())
+	var samples []int64 // both programs look at their folders now and then
+	for range memorySamples {
+		samples = append(samples, max(d.ends[0].anonymous(), d.ends[1].anonymous()))
+		time.Sleep(time.Minute / memorySamples)
 	}
+	costs.memory = median(samples)
 	return nil
 }
 

@@ -132,7 +132,7 @@ func one(address string, n int, end time.Time, request func(client, i int, buf [
 	}
 }
 
-func median[T int | float64 | time.Duration](values []T) T {
+func median[T int | int64 | float64 | time.Duration](values []T) T {
 	s := slices.Clone(values)
 	slices.Sort(s)
 	return (s[(len(s)-1)/2] + s[len(s)/2]) / 2
