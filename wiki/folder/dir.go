@@ -126,7 +126,7 @@ func (f *Folder) begin(root *os.Root) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dir = dir
-	f.started, f.hold, f.trouble = true, nil, ""
+	f.started, f.listing, f.hold, f.trouble = true, true, nil, ""
 	f.claims.noticed.Notify()
 	delete(f.failures, "")
 	return nil

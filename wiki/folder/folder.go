@@ -125,6 +125,7 @@ type Folder struct {
 	skipped  map[string]bool   // see noteSkipped
 	last     time.Time
 	started  bool
+	listing  bool             // the first scan of the folder has yet to queue its files
 	failures map[string]error // by git path; "" stands for the folder
 	retries  map[string]int   // by git path: the comparisons in a row that have ended in errChanged
 }
@@ -225,6 +226,9 @@ func (f *Folder) Close() error {
 
 // Status returns the state of the folder.
 func (f *Folder) Status() Status {
+	f.mu.Lock()
+	mayQueueMore := f.listing || !f.started // asked first, since the scan may end meanwhile
+	f.mu.Unlock()
 	s := Status{Name: filepath.Base(f.cfg.Dir), Dir: f.cfg.Dir, Prefix: string(f.cfg.Prefix), Files: f.baselines.count(), Waiting: f.jobs.Len()}
 	s.Waiting = max(s.Waiting-f.large.refused(), 0)
 	soon, absent := f.unfetched.count()
@@ -247,6 +251,9 @@ func (f *Folder) Status() Status {
 	s.Missing = f.trouble != "" && f.hold == nil
 	if f.started && f.dir == nil && f.trouble == "" { // the next scan finds out more
 		s.Waiting = max(s.Waiting, s.Files, 1)
+	}
+	if mayQueueMore && f.dir != nil {
+		s.Waiting = max(s.Waiting, 1)
 	}
 	s.Foreign = f.memory.get().Foreign
 	if f.hold != nil {

@@ -69,6 +69,7 @@ func (s *shared) awaitQuestion(files int) {
 // synced returns a folder with these pages, whose texts are their names.
 func synced(t *testing.T, names ...page.Name) *shared {
 	s := share(t, nil)
+	s.awaitRest() // the first scan could find a page before its commit is durable, and can be named by the marker
 	for _, name := range names {
 		s.edit(name, string(name)+"\n")
 		s.awaitFile(name.Path(), string(name)+"\n")

@@ -139,8 +139,8 @@ func (s *shared) awaitFile(file, want string) {
 func (s *shared) awaitRest() {
 	s.t.Helper()
 	s.await("rest", func() error {
-		if n := s.sync.Status().Waiting; n > 0 {
-			return fmt.Errorf("%d files wait", n)
+		if got := s.sync.Status(); got.Waiting > 0 || got.Postponed {
+			return fmt.Errorf("%d files wait; postponed: %t", got.Waiting, got.Postponed)
 		}
 		return nil
 	})

@@ -215,6 +215,7 @@ func (f *Folder) scan(all bool) {
 	if !there {
 		return
 	}
+	defer f.endListing()
 	all = all || changed
 	f.mu.Lock()
 	unfit := slices.Collect(maps.Keys(f.unfit))
@@ -237,6 +238,12 @@ func (f *Folder) scan(all bool) {
 		f.cfg.Logger.Error("list pages for the folder", "err", err)
 	}
 	f.jobs.AddAll(slices.DeleteFunc(pages, func(git string) bool { return settled[git] }), 0)
+}
+
+func (f *Folder) endListing() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.listing = false
 }
 
 // scanFiles queues the files that changed or vanished. If all is set, it also queues the others, except for the
