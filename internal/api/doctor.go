@@ -54,6 +54,8 @@ type Report struct {
 	Findings  []Finding        `json:"findings"`
 	Neighbors []NeighborReport `json:"neighbors"`
 	Copies    Copies           `json:"copies"`
+	// FolderConflicts counts the files of synced folders that are in conflict.
+	FolderConflicts int `json:"folder_conflicts,omitempty"`
 }
 
 // Seconds converts the value of a field that ends in _s.

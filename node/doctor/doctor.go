@@ -97,6 +97,9 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	}
 	d := &Diagnosis{Problems: map[string]int{}}
 	d.Report = api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
+	for _, s := range n.Folders {
+		d.Report.FolderConflicts += s.Conflicts
+	}
 	nodes := n.Member.Topology().Nodes()
 	d.Report.Copies = api.CountCopies(nodes)
 	d.Add("mesh", n.joinFinding(&h))

@@ -119,7 +119,8 @@ func (c *claimer) step() (pause time.Duration, err error) {
 	var open map[string]api.Claim
 	var others []api.Claim
 	if !f.suspended() {
-		open, others = c.readLocks(root), f.cfg.Claims.Others()
+		open = c.readLocks(root)
+		others = slices.Concat(f.cfg.Claims.Others(), f.underNewNames(open))
 	}
 	isClosing := c.updateOwn(root, open)
 	err = c.share(slices.Collect(maps.Values(c.own)))
@@ -163,6 +164,18 @@ func (c *claimer) readLocks(root *os.Root) map[string]api.Claim {
 		}
 	}
 	return open
+}
+
+// underNewNames returns the claims of open whose files have been renamed in the wiki, under their new names. Until its program
+// closes it, such a file is in the folder twice.
+func (f *Folder) underNewNames(open map[string]api.Claim) (renamed []api.Claim) {
+	for _, claim := range open {
+		if to := f.cfg.Pages.RenamedTo(page.Name(claim.File)); to != "" {
+			claim.File, claim.Node = string(to), f.cfg.Store.Name()
+			renamed = append(renamed, claim)
+		}
+	}
+	return renamed
 }
 
 // updateOwn makes the claims of this folder those of open. It reports whether a claim stays for now, because its file has

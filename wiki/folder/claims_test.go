@@ -196,6 +196,21 @@ func TestGuardEnds(t *testing.T) {
 	}
 }
 
+func TestOpenFileIsReadOnlyUnderItsNewName(t *testing.T) {
+	t.Parallel()
+	const renamed = "Cash/Budget.xlsx"
+	s, mesh := shareWithClaims(t)
+	s.write(budgetLock, lockText)
+	s.awaitClaims(mesh, "Ann Lee: -/files/"+budget)
+	s.renameFile(budget, renamed, "moved from Money to Cash")
+	s.awaitFile(renamed, binary("first"))
+	s.awaitMode(renamed, 0o444)
+	s.awaitMode(budget, 0o664)
+	s.must(os.Remove(s.path(budgetLock)))
+	s.awaitEntries("Cash/", renamed+"=first")
+	s.awaitMode(renamed, 0o664)
+}
+
 func TestFileThatIsOpenHereStaysWritable(t *testing.T) {
 	t.Parallel()
 	s, mesh := shareWithClaims(t)

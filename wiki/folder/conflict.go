@@ -15,7 +15,6 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // While an attachment is in conflict, its file shows one version, and each other one lies beside it as a conflicted copy.
@@ -287,14 +286,21 @@ func (f *Folder) headsShowing(c *compared, files []conflictedCopy) (found []stor
 
 // baseInConflict returns the heads that a save of the file of c replaces, while its attachment is in conflict: those with the
 // version that the file has shown. Whoever goes on working on a file that was deleted elsewhere has decided to keep it, so
-// the deletion is among them. A rename is not, since the version is about to follow that.
+// the deletion is among them. A rename is not, since the version is about to follow that, unless the new name is deleted.
 func (f *Folder) baseInConflict(c *compared) ([]storage.Hash, error) {
 	base, err := f.headsShowing(c, []conflictedCopy{{Sum: c.baseline.Sum}})
 	if len(base) == 0 || err != nil {
 		return c.baseline.Heads, err
 	}
 	for _, v := range c.shown.versions {
-		if v.Manifest == nil && editkind.Of(v.Commit) != editkind.Move {
+		if v.Manifest != nil {
+			continue
+		}
+		to, err := f.cfg.Pages.MovedBy(v.Hash)
+		if err != nil {
+			return nil, err
+		}
+		if to == "" || !f.cfg.Pages.Leads(string(to)) {
 			base = append(base, v.Hash)
 		}
 	}

@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 const (
@@ -80,6 +82,28 @@ func TestSecondSaveOverrulesDeletion(t *testing.T) {
 	s.awaitAttachment("Budget.xlsx", "deleted", "ours")
 	s.save("Budget.xlsx", "ours again")
 	s.awaitAttachment("Budget.xlsx", "ours again")
+}
+
+// A deleted file moves with its folder, so that it can be restored there.
+func TestSecondSaveOverrulesMovedDeletion(t *testing.T) {
+	t.Parallel()
+	s := share(t, nil)
+	s.upload(budget, "first")
+	s.awaitFile(budget, binary("first"))
+	s.awaitRest()
+	s.close()
+	_, err := s.pages.SaveFile(t.Context(), page.FileEdit{Name: budget, Delete: true, Mode: page.OnTop})
+	s.must(err)
+	step, err := s.pages.MoveDeletedStep(t.Context(), page.FilesFolder+budget, page.FilesFolder+"Cash/Budget.xlsx")
+	s.must(err)
+	_, err = s.pages.Move(t.Context(), editkind.Move, "bob", "", []page.Step{step}, nil)
+	s.must(err)
+	s.save(budget, "ours")
+	s.open()
+	s.awaitStatus("the conflict", func(got folder.Status) bool { return got.Conflicts == 1 })
+	s.save(budget, "kept")
+	s.awaitAttachment(budget, "kept")
+	s.awaitStatus("no conflict", func(got folder.Status) bool { return got.Conflicts == 0 })
 }
 
 func TestFolderWithNeitherVersionGetsBoth(t *testing.T) {

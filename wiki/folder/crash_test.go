@@ -7,6 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // awaitClean waits until no file of this program is left in the folder.
@@ -40,4 +43,26 @@ func TestCrashInReplacement(t *testing.T) {
 	if f, err := s.pages.File("pic.png"); err != nil || f.Conflict || f.Shown.Manifest.Size != 7 {
 		t.Errorf("the picture is %+v, %v", f, err)
 	}
+}
+
+// A node may be killed after it has written an attachment, and before it has stored the baseline.
+func TestWrittenAttachmentWithoutBaselineIsNoEdit(t *testing.T) {
+	t.Parallel()
+	s := share(t, nil)
+	for _, name := range []page.FileName{"Known.bin", "Undone.bin"} {
+		s.upload(name, "first")
+		s.upload(name, "second")
+		s.awaitFile(string(name), binary("second"))
+	}
+	s.awaitRest()
+	s.close()
+	for _, name := range []page.FileName{"Known.bin", "New.bin"} {
+		s.upload(name, "written")
+		s.save(string(name), "written")
+		s.upload(name, "latest")
+	}
+	s.saveAged("Undone.bin", "first", time.Hour) // as from a snapshot
+	s.open()
+	s.awaitAttachment("Undone.bin", "first")
+	s.awaitEntries("Known.bin=latest", "New.bin=latest", "Undone.bin=first")
 }

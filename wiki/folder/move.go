@@ -52,7 +52,7 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	moved := &baseline{File: c.baseline.File, Heads: old.Heads, Sum: old.Sum, Older: old.Older, Outdated: old.Outdated, checked: true}
 	if slices.Equal(heads, old.Heads) && !f.showsErased(old.baseline) { // otherwise the page is newer than the file
 		moved.Heads = []storage.Hash{commit.Hash}
-		if !c.shown.isPage() && len(step) == 2 { // only equal bytes make it a move
+		if !c.shown.isPage() && len(step) == 2 { // so it is read again only if its bytes differ
 			moved.Size, moved.Time = c.disk.size, c.disk.time
 		}
 	}

@@ -31,8 +31,17 @@ type originSearch struct {
 }
 
 // findOrigin returns the vanished file of which a new file is the renamed version. Its baseline is
-// nil if there is none. Empty files have none, since any new file may begin so.
+// nil if there is none.
 func (s originSearch) findOrigin(ctx context.Context) (filed, error) {
+	old, err := s.findByContent(ctx)
+	if old.baseline != nil || err != nil || s.shown.isPage() {
+		return old, err
+	}
+	return s.findAlongDirectory()
+}
+
+// findByContent finds no origin for an empty file, since any new file may begin so.
+func (s originSearch) findByContent(ctx context.Context) (filed, error) {
 	held := s.vanished(s.folder.baselines.heldAt(s.shown.git))
 	if s.disk.size == 0 {
 		return held, nil

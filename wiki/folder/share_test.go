@@ -166,3 +166,31 @@ func TestDirectoriesThatMayBeMistakenAreListed(t *testing.T) {
 		return nil
 	})
 }
+
+func TestEditedAndEmptyFilesFollowTheirDirectory(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"Acme/2026/Empty.txt": ""})
+	for _, file := range []string{"Acme/Offer.pdf", "Acme/2026/Bill.xlsx", "Old/Offer.pdf"} {
+		s.save(file, file)
+		s.awaitAttachment(page.FileName(file), file)
+	}
+	s.awaitStatus("the first sync", func(status folder.Status) bool { return status.Files == 4 && status.Waiting == 0 })
+	s.close()
+	s.must(os.Rename(s.path("Acme"), s.path("Birch")))
+	s.save("Birch/2026/Bill.xlsx", "edited")
+	s.must(os.RemoveAll(s.path("Old")))
+	s.save("New/Offer.pdf", "of another client")
+	s.open()
+	s.awaitAttachment("Birch/2026/Bill.xlsx", "edited")
+	s.awaitAttachment("New/Offer.pdf", "of another client")
+	s.awaitRest()
+	for old, want := range map[page.FileName]page.Name{
+		"Acme/2026/Bill.xlsx": page.FilesFolder + "Birch/2026/Bill.xlsx",
+		"Acme/2026/Empty.txt": page.FilesFolder + "Birch/2026/Empty.txt",
+		"Old/Offer.pdf":       "",
+	} {
+		if got := s.pages.RenamedTo(page.Name(old.Shown())); got != want {
+			t.Errorf("%s was renamed to %q, want %q", old, got, want)
+		}
+	}
+}

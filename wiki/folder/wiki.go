@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"slices"
@@ -61,41 +60,23 @@ func (c *compared) equal() (bool, error) {
 // maxRevisions bounds the search for the revision that a file shows.
 const maxRevisions = 100
 
-// findRevision returns the revision of the page whose text the file has. The folder may be an
-// old copy, and the last baseline may be lost in a crash. But a file that was saved after its
-// baseline may have an old text because a user undid an edit. So may one that is newer than a restored backup.
+// findRevision returns the revision whose content the file has. The folder may be an old copy, and the last baseline may be
+// lost in a crash. But a file that was saved after its baseline may have an old content because a user undid an edit. So may
+// one that is newer than a restored backup, and an attachment of any date, since copies keep theirs.
 func (f *Folder) findRevision(c *compared) ([]storage.Hash, error) {
-	if !c.shown.isPage() {
-		return nil, nil
-	}
-	text, err := c.disk.text()
-	if err != nil {
-		return nil, err
-	}
-	name, _ := page.NameOfPath(c.shown.git)
-	revisions, err := f.cfg.Pages.History(name, 0, maxRevisions)
+	revisions, err := f.cfg.Store.History(c.shown.git, 0, maxRevisions)
 	if err != nil {
 		return nil, err
 	}
 	if f.memory.restore != "" && !c.baseline.known() && c.disk.isNewerThan(revisions) {
 		return nil, nil
 	}
-	for _, r := range revisions {
-		if slices.Contains(c.baseline.Heads, r.Hash) && c.disk.time > c.baseline.Time {
-			return nil, nil
-		}
-		if r.Revoked || r.Erased || r.Kind != storage.KindPage {
-			continue
-		}
-		old, err := f.cfg.Store.Content(r.Hash)
-		if err != nil {
-			return nil, fmt.Errorf("read revision %s of %s: %w", r.Hash, name, err)
-		}
-		if bytes.Equal(text, old) {
-			return []storage.Hash{r.Hash}, nil
-		}
+	mayBeUndone := c.disk.time > c.baseline.Time || !c.shown.isPage()
+	isBaseline := func(r storage.Revision) bool { return slices.Contains(c.baseline.Heads, r.Hash) }
+	if i := slices.IndexFunc(revisions, isBaseline); i >= 0 && mayBeUndone {
+		revisions = revisions[:i]
 	}
-	return nil, nil
+	return c.disk.findAmong(f.cfg.Store, revisions)
 }
 
 // takeIn saves a file as an edit.

@@ -26,8 +26,8 @@ running: doctor asks it, and does not check the files of a stopped node.
 Each finding begins with ok, note or ACT. ACT means that you must do something; then
 the exit status is 1. A node on another machine needs an admin's token, or its edit token.
 
-The last line also says if some node does not have all files. Before you wipe a machine,
-ask "erwik network safe-to-remove".`,
+The last line also says if some node does not have all files, or a synced folder has
+conflicts. Before you wipe a machine, ask "erwik network safe-to-remove".`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(c.Context(), cli.AnswerTime)
 			defer cancel()
@@ -100,7 +100,7 @@ func printReport(w io.Writer, r *api.Report) error {
 	}
 	switch acts {
 	case 0:
-		fmt.Fprintln(&b, verdict(r.Copies))
+		fmt.Fprintln(&b, verdict(r.Copies, r.FolderConflicts))
 	case 1:
 		b.WriteString("1 problem: see ACT\n")
 	default:
@@ -112,12 +112,14 @@ func printReport(w io.Writer, r *api.Report) error {
 
 // verdict is the last line of a report without problems. Operators wait for a plain "all is well" before they trust a
 // new node, so that needs all pages and files everywhere.
-func verdict(c api.Copies) string {
+func verdict(c api.Copies, folderConflicts int) string {
 	switch {
 	case len(c.Fetching) > 0:
 		return "no problems, but files are still missing at " + words.List(c.Fetching) + ". " + c.Describe()
 	case len(c.Copying) > 0:
 		return "all is well so far, but the wiki is still being copied to " + words.List(c.Copying)
+	case folderConflicts > 0:
+		return "no problems, but in conflict in synced folders: " + words.Count(folderConflicts, "file")
 	case !c.FilesEverywhere():
 		return "all is well. " + c.Describe()
 	}
