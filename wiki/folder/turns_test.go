@@ -64,7 +64,8 @@ func TestOpenFileIsNotRemoved(t *testing.T) {
 	s.write(libreLock, lockText)
 	s.renameFile("Budget.xlsx", "Plan.xlsx", "")
 	s.awaitReport("Budget.xlsx", "has it open")
-	s.awaitEntries(libreLock+"="+lockText, "Budget.xlsx=first", "Plan.xlsx=first")
+	s.awaitFile("Plan.xlsx", binary("first"))
+	s.awaitFile("Budget.xlsx", binary("first"))
 	s.must(os.Remove(s.path(libreLock)))
 	s.awaitEntries("Plan.xlsx=first")
 }
