@@ -158,6 +158,21 @@ func TestDeletingAllVersionsDeletesAttachment(t *testing.T) {
 	s.awaitEntries()
 }
 
+func TestCopyThatReplacesItsFileDecides(t *testing.T) {
+	t.Parallel()
+	for i := range 4 { // which version readers get depends on the hashes
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			t.Parallel()
+			s, _, _ := shareConflict(t)
+			s.close()
+			s.must(os.Rename(s.path(budgetCopy), s.path(budget)))
+			s.open()
+			s.awaitAttachment(budget, "theirs")
+			s.awaitEntries("Money/", budget+"=theirs")
+		})
+	}
+}
+
 func TestRenamedCopyKeepsBothVersions(t *testing.T) {
 	t.Parallel()
 	s, _, _ := shareConflict(t)

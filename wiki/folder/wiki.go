@@ -64,6 +64,9 @@ const maxRevisions = 100
 // lost in a crash. But a file that was saved after its baseline may have an old content because a user undid an edit. So may
 // one that is newer than a restored backup, and an attachment of any date, since copies keep theirs.
 func (f *Folder) findRevision(c *compared) ([]storage.Hash, error) {
+	if len(c.shown.versions) > 0 && c.baseline.known() { // a user may have chosen the other version
+		return nil, nil
+	}
 	revisions, err := f.cfg.Store.History(c.shown.git, 0, maxRevisions)
 	if err != nil {
 		return nil, err
