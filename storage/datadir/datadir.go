@@ -99,8 +99,11 @@ func writeFile(fs vfs.FS, dir, name string, content []byte, protect func(path st
 }
 
 // MakeDir makes dir and its parents. It syncs the name of dir, and those of its parents
-// if this process may do that.
+// if this process may do that. A nil fs is that of the operating system.
 func MakeDir(fs vfs.FS, dir string) error {
+	if fs == nil {
+		fs = vfs.Default
+	}
 	if _, err := fs.Stat(dir); err == nil {
 		return nil
 	}

@@ -198,7 +198,7 @@ func (f *Folder) findCopy(c *compared, row *conflictedCopy) (*diskFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	original := filesys.OriginalOfCopy(copyName(c.baseline.File, "node", 1)) // with the stem as a copy keeps it
+	original := filesys.OriginalOfCopy(filesys.ConflictedCopyName(c.baseline.File, "node", 1)) // with the stem as a copy keeps it
 	for _, entry := range entries {
 		file := path.Join(dir, entry.Name())
 		if filesys.OriginalOfCopy(file) != original || f.isTaken(file) {
@@ -226,7 +226,7 @@ func (f *Folder) createCopy(ctx context.Context, c *compared, v *page.FileVersio
 	}
 	saver := f.saverOf(v)
 	for number := 1; row.file == ""; number++ {
-		file := copyName(c.baseline.File, saver, number)
+		file := filesys.ConflictedCopyName(c.baseline.File, saver, number)
 		if number > maxCopyNumber {
 			return nil, unfit("it has too many conflicted copies, such as %s; delete some", path.Base(file))
 		}

@@ -1,16 +1,14 @@
 package folder
 
 import (
-	"fmt"
 	"maps"
 	"os"
-	"path"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/statetable"
 )
 
 // conflictedCopy is a file that shows another version of an attachment in conflict. The node has written it.
@@ -31,12 +29,12 @@ type conflictedCopy struct {
 // concurrently.
 type copies struct {
 	mu        sync.Mutex
-	stored    *table[conflictedCopy] // by the path of the copy
-	conflicts map[string]bool        // by git path; pages too
+	stored    *statetable.Table[conflictedCopy] // by the path of the copy
+	conflicts map[string]bool                   // by git path; pages too
 }
 
 func openCopies(store *storage.Store, prefix string) (*copies, error) {
-	stored, err := openTable[conflictedCopy](store, prefix)
+	stored, err := statetable.Open[conflictedCopy](store, prefix)
 	return &copies{stored: stored, conflicts: map[string]bool{}}, err
 }
 
@@ -63,14 +61,14 @@ func (c *copies) find(match func(conflictedCopy) bool) (found []conflictedCopy) 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var files []string
-	for file, row := range c.stored.rows {
+	for file, row := range c.stored.Rows {
 		if match(row) {
 			files = append(files, file)
 		}
 	}
 	slices.Sort(files)
 	for _, file := range files {
-		row := c.stored.rows[file]
+		row := c.stored.Rows[file]
 		row.file = file
 		found = append(found, row)
 	}
@@ -96,7 +94,7 @@ func (c *copies) concern(git string) bool {
 func (c *copies) at(file string) (row conflictedCopy, found bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	row, found = c.stored.rows[file]
+	row, found = c.stored.Rows[file]
 	return row, found
 }
 
@@ -109,22 +107,22 @@ func (c *copies) isUntouched(file string, size, modified int64) bool {
 func (c *copies) put(row conflictedCopy) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.stored.put(row.file, row)
+	return c.stored.Put(row.file, row)
 }
 
 func (c *copies) forget(file string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.stored.delete(file)
+	return c.stored.Delete(file)
 }
 
 // setGone records since when the copy at a path is missing; zero says that it is there.
 func (c *copies) setGone(file string, since time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if row, found := c.stored.rows[file]; found {
+	if row, found := c.stored.Rows[file]; found {
 		row.goneAt = since
-		c.stored.rows[file] = row
+		c.stored.Rows[file] = row
 	}
 }
 
@@ -141,19 +139,4 @@ func (c *copies) forgetAbsent(root *os.Root) (paths []string, err error) {
 		paths = append(paths, row.Of)
 	}
 	return paths, nil
-}
-
-// The name of a copy keeps so many bytes of its file's name without the ending, and of the node's, so that disks accept it.
-const maxCopyStem, maxCopyNode = 150, 40
-
-// copyName returns the path for a copy of a file that shows a version from a node. number counts from 1.
-func copyName(file, node string, number int) string {
-	dir, name := path.Split(file)
-	ending := path.Ext(name)
-	stem := name[:len(name)-len(ending)]
-	remark := "conflicted copy"
-	if number > 1 {
-		remark += fmt.Sprint(" ", number)
-	}
-	return fmt.Sprintf("%s%s (%s, %s)%s", dir, clip.To(stem, maxCopyStem), remark, clip.To(plainName(node), maxCopyNode), ending)
 }

@@ -16,6 +16,7 @@
 //     The other versions of an attachment in conflict lie beside it (conflict.go).
 //  5. A hidden marker names the wiki and its rules. It is checked before each action
 //     (mark.go, belong.go), and tells the folder from another in its place (takeover.go).
+//  6. Empty directories are synced apart from files (empty.go).
 //
 // # Guarantees
 //

@@ -2,6 +2,7 @@ package folder
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -40,7 +41,7 @@ func (f *Folder) Forget(ctx context.Context) error {
 		}
 		task.Sleep(ctx, quiet)
 	}
-	return f.baselines.save()
+	return errors.Join(f.empty.step(ctx), f.baselines.save())
 }
 
 // addErased queues the files that show erased revisions.

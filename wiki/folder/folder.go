@@ -91,6 +91,7 @@ type Folder struct {
 	created   created
 	unfetched unfetched
 	made      *madeDirs
+	empty     *emptyDirs
 	copies    *copies
 	guards    *guards
 	claims    *claimer
@@ -188,7 +189,8 @@ func open(cfg Config) (*Folder, error) {
 	made, madeErr := openMadeDirs(cfg.Store, "folder-dirs/"+id+"/")
 	copies, copiesErr := openCopies(cfg.Store, "folder-copies/"+id+"/")
 	guards, guardsErr := openGuards(cfg.Store, "folder-guards/"+id+"/")
-	if err := errors.Join(knownErr, memoryErr, madeErr, copiesErr, guardsErr); err != nil {
+	empty, emptyErr := openEmptyDirs(cfg.Store, "folder-empty/"+id+"/")
+	if err := errors.Join(knownErr, memoryErr, madeErr, copiesErr, guardsErr, emptyErr); err != nil {
 		return nil, err
 	}
 	if cfg.Claims == nil {
@@ -207,9 +209,10 @@ func open(cfg Config) (*Folder, error) {
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
 		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{},
-		walked: map[string]bool{}, skipped: map[string]bool{}, made: made, copies: copies, guards: guards,
+		walked: map[string]bool{}, skipped: map[string]bool{}, made: made, copies: copies, guards: guards, empty: empty,
 	}
 	f.pairing.folder, f.unfinished, f.claims = f, newUnfinished(), newClaimer(f)
+	empty.folder = f
 	f.takenAway = lru.New[string, takenAway](maxTakenAway, nil)
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/statetable"
 )
 
 // A guard keeps people from editing a file that is open elsewhere. The file is read-only, which all programs obey, and has
@@ -35,25 +36,25 @@ type guards struct {
 	node string // the ID in this node's notices
 
 	mu     sync.Mutex // held during each change of a file, and guards all below
-	stored *table[guard]
+	stored *statetable.Table[guard]
 	paused map[string]int
 }
 
 func openGuards(store *storage.Store, prefix string) (*guards, error) {
-	stored, err := openTable[guard](store, prefix)
+	stored, err := statetable.Open[guard](store, prefix)
 	return &guards{node: store.Node().String(), stored: stored, paused: map[string]int{}}, err
 }
 
 func (g *guards) paths() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.Sorted(maps.Keys(g.stored.rows))
+	return slices.Sorted(maps.Keys(g.stored.Rows))
 }
 
 func (g *guards) has(git string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	_, found := g.stored.rows[git]
+	_, found := g.stored.Rows[git]
 	return found
 }
 
@@ -62,7 +63,7 @@ func (g *guards) set(root *os.Root, git, file string, claim api.Claim) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	holder := cmp.Or(claim.Holder, "Somebody") + ", in " + claim.Node
-	old, found := g.stored.rows[git]
+	old, found := g.stored.Rows[git]
 	if g.paused[git] > 0 || found && old.holder == holder {
 		return nil
 	}
@@ -76,7 +77,7 @@ func (g *guards) set(root *os.Root, git, file string, claim api.Claim) error {
 	if err != nil || !info.Mode().IsRegular() {
 		return nil // its comparison deals with that
 	}
-	if err := g.stored.put(git, guard{File: file, Mode: info.Mode(), holder: holder}); err != nil {
+	if err := g.stored.Put(git, guard{File: file, Mode: info.Mode(), holder: holder}); err != nil {
 		return err
 	}
 	err = writeNotice(root, file, lockFile{holder: holder, writtenBy: g.node, mode: info.Mode()})
@@ -103,7 +104,7 @@ func writeNotice(root *os.Root, file string, notice lockFile) error {
 func (g *guards) lift(root *os.Root, git string, mayMove bool) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	old, found := g.stored.rows[git]
+	old, found := g.stored.Rows[git]
 	if !found || g.paused[git] > 0 {
 		return nil
 	}
@@ -137,7 +138,7 @@ func (g *guards) pause(git string) (resume func()) {
 
 // undo ends the guard of a git path, whose file lies at the path file. The caller holds mu.
 func (g *guards) undo(root *os.Root, git, file string) error {
-	old, found := g.stored.rows[git]
+	old, found := g.stored.Rows[git]
 	if !found {
 		return nil
 	}
@@ -147,7 +148,7 @@ func (g *guards) undo(root *os.Root, git, file string) error {
 	if err := g.removeNotice(root, libreLockOf(old.File)); err != nil {
 		return err
 	}
-	return g.stored.delete(git)
+	return g.stored.Delete(git)
 }
 
 // restoreMode gives a guarded file its permissions back, unless somebody has set others.
@@ -172,7 +173,7 @@ func (g *guards) removeNotice(root *os.Root, lock string) error {
 func (g *guards) liftStray(root *os.Root, lock string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, guarded := range g.stored.rows {
+	for _, guarded := range g.stored.Rows {
 		if libreLockOf(guarded.File) == lock {
 			return nil
 		}

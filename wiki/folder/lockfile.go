@@ -71,8 +71,8 @@ func locksOf(file string) []string {
 	return locks
 }
 
-// isLock reports whether a path is that of a lock file.
-func isLock(file string) bool {
+// IsLock reports whether a path is that of a lock file.
+func IsLock(file string) bool {
 	name := path.Base(file)
 	isLibre := strings.HasPrefix(name, librePrefix) && strings.HasSuffix(name, libreSuffix)
 	return isLibre || strings.HasPrefix(name, microsoftPrefix) || lockEndings[path.Ext(name)] != ""
@@ -95,7 +95,7 @@ func lockedBy(root *os.Root, lock string) []string {
 	}
 	entries, _ := fs.ReadDir(root.FS(), path.Dir(lock)) // the scan reports a directory that cannot be read
 	for _, entry := range entries {
-		if file := dir + entry.Name(); file != files[0] && !isLock(file) && slices.Contains(locksOf(file), lock) {
+		if file := dir + entry.Name(); file != files[0] && !IsLock(file) && slices.Contains(locksOf(file), lock) {
 			files = append(files, file)
 		}
 	}

@@ -45,7 +45,7 @@ func TestLockNames(t *testing.T) {
 		"a/Report.docx": "a/~$Report.docx", "Minutes.docx": "~$inutes.docx", "Übersicht.docx": "~$ersicht.docx",
 		"Long budget.xlsx": "~$Long budget.xlsx", "Stock.accdb": "Stock.laccdb", "a/Plan.ods": "a/.~lock.Plan.ods#",
 	} {
-		if got := locksOf(file); !slices.Contains(got, want) || !isLock(want) || !ignored(want) {
+		if got := locksOf(file); !slices.Contains(got, want) || !IsLock(want) || !ignored(want) {
 			t.Errorf("%s: got the locks %q, want %q among them, as an ignored lock file", file, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/statetable"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
 )
@@ -19,11 +20,11 @@ import (
 // madeDirs holds the directories that the node has made. Its methods may be called concurrently.
 type madeDirs struct {
 	mu     sync.Mutex
-	stored *table[bool]
+	stored *statetable.Table[bool]
 }
 
 func openMadeDirs(store *storage.Store, prefix string) (*madeDirs, error) {
-	stored, err := openTable[bool](store, prefix)
+	stored, err := statetable.Open[bool](store, prefix)
 	return &madeDirs{stored: stored}, err
 }
 
@@ -37,7 +38,7 @@ func (m *madeDirs) makeFor(root *os.Root, file string) error {
 	for _, dir := range slices.Backward(parents(file)) {
 		err := root.Mkdir(dir, 0o777)
 		if err == nil {
-			err = m.stored.putUnsynced(dir, true) // if that is lost, the directory stays
+			err = m.stored.PutUnsynced(dir, true) // if that is lost, the directory stays
 		}
 		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
@@ -50,19 +51,40 @@ func (m *madeDirs) makeFor(root *os.Root, file string) error {
 func (m *madeDirs) forget(dir string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.stored.delete(dir)
+	return m.stored.Delete(dir)
 }
 
 // prune removes the empty directories above a file, the innermost first: the first whole of them in any case, and then
-// those that the node has made.
-func (m *madeDirs) prune(root *os.Root, file string, whole int) error {
+// those that the node has made. It stops at one that is kept. Those of the first that stay go with their last entry.
+func (m *madeDirs) prune(root *os.Root, file string, whole int, isKept func(dir string) bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for i, dir := range parents(file) {
-		if i >= whole && !m.stored.rows[dir] || root.Remove(dir) != nil {
+	dirs := parents(file)
+	whole = min(whole, len(dirs))
+	for i, dir := range dirs {
+		if i >= whole && !m.stored.Rows[dir] {
 			return nil
 		}
-		if err := m.stored.delete(dir); err != nil {
+		if isKept(dir) {
+			return m.adopt(dirs[min(i+1, whole):whole])
+		}
+		if err := root.Remove(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return m.adopt(dirs[min(i, whole):whole])
+		}
+		if err := m.stored.Delete(dir); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// adopt counts some directories among those that the node has made. The caller holds mu.
+func (m *madeDirs) adopt(dirs []string) error {
+	for _, dir := range dirs {
+		if m.stored.Rows[dir] {
+			continue
+		}
+		if err := m.stored.PutUnsynced(dir, true); err != nil {
 			return err
 		}
 	}
@@ -87,7 +109,7 @@ func (f *Folder) pruneAbove(root *os.Root, git, file string) error {
 			}
 		}
 	}
-	return f.made.prune(root, file, whole)
+	return f.made.prune(root, file, whole, f.empty.isKept)
 }
 
 // deletionSummary returns the summary for the deletion of the file of c. It tells other folders if a whole directory has

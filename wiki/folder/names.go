@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -125,16 +124,6 @@ func parents(file string) (all []string) {
 		all = append(all, dir)
 	}
 	return all
-}
-
-// plainName replaces the characters of a name that some disk refuses, or that would end a remark in brackets.
-func plainName(name string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || strings.ContainsRune(`/\:*?"<>|()`, r) {
-			return '_'
-		}
-		return r
-	}, name)
 }
 
 // isPagePath reports whether a git path is that of a page, and not of an attachment.

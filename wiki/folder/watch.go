@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/fsnotify/fsnotify"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // scanEvery is how often all files are looked at, because watchers lose events.
@@ -30,6 +32,7 @@ func (f *Folder) watch(rules <-chan struct{}) {
 	defer tick.Stop()
 	poll := time.NewTimer(f.platform.pollEvery)
 	defer poll.Stop()
+	attempts := task.NewAttempts("sync the empty directories", f.cfg.Logger)
 	for {
 		select {
 		case <-f.ctx.Done():
@@ -40,6 +43,7 @@ func (f *Folder) watch(rules <-chan struct{}) {
 			if f.suspended() {
 				f.scan(true)
 			}
+			attempts.Note(f.empty.step(f.ctx))
 		case <-rules:
 			rules = f.cfg.Rules.Changed()
 			f.usable()
@@ -75,7 +79,7 @@ func (f *Folder) event(e fsnotify.Event) {
 		f.usable()
 	}
 	file = cmp.Or(PlaceholderOf(file), file)
-	if err == nil && isLock(file) && !ignoredDir(path.Dir(file)) {
+	if err == nil && IsLock(file) && !ignoredDir(path.Dir(file)) {
 		f.noticeLock(file)
 	}
 	if err != nil || ignored(file) {
@@ -120,6 +124,8 @@ func (f *Folder) noticeLeaving(file, name string) {
 	if f.walked[name] {
 		pause = goneWait // most have been found under their new names by then
 		f.unwatch(name)
+		f.empty.noticeKept(file, func(string) bool { return false })
+		f.empty.notice(path.Dir(file))
 		if err := f.made.forget(file); err != nil {
 			f.cfg.Logger.Error("note that a directory has gone", "dir", file, "err", err)
 		}
@@ -165,7 +171,16 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 		return
 	}
 	defer root.Close()
+	isEmpty := map[string]bool{} // of each directory that the walk has met
+	defer func() {
+		f.empty.noticeKept(dir, func(dir string) bool { _, isMet := isEmpty[dir]; return isMet })
+		maps.DeleteFunc(isEmpty, func(dir string, isEmpty bool) bool { return !isEmpty || f.empty.isKept(dir) })
+		f.empty.notice(slices.Collect(maps.Keys(isEmpty))...)
+	}()
 	err = fs.WalkDir(root.FS(), dir, func(file string, d fs.DirEntry, err error) error {
+		if parent := path.Dir(file); isEmpty[parent] {
+			isEmpty[parent] = false
+		}
 		switch {
 		case f.ctx.Err() != nil:
 			return fs.SkipAll
@@ -179,12 +194,12 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 				f.noteSkipped(file)
 				return fs.SkipDir
 			}
-			if isLock(file) {
+			if IsLock(file) {
 				f.claims.notice(file)
 			}
 			return nil
 		case d.IsDir():
-			f.walked[filepath.Join(f.cfg.Dir, file)] = true
+			f.walked[filepath.Join(f.cfg.Dir, file)], isEmpty[file] = true, true
 			if err := f.watchDir(file); err != nil && f.ctx.Err() == nil {
 				f.setUnfit(file, fmt.Errorf("changes are only seen every %s: %w", pollEvery, err))
 			}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -50,11 +51,11 @@ func (f *Folder) replacementFor(ctx context.Context, c *compared) (r replacement
 		r.write = func(w io.Writer) error { return f.copyChunks(ctx, w, v) }
 		return r, nil
 	}
-	style := plainForm
+	var style textfile.Form
 	if c.disk.there {
-		style = formOf(c.disk.raw)
+		style = textfile.FormOf(c.disk.raw)
 	}
-	data, err := style.encode(c.shown.text)
+	data, err := style.Encode(c.shown.text)
 	r.sum = sha256.Sum256(data)
 	r.write = func(w io.Writer) error { _, err := w.Write(data); return err }
 	return r, err

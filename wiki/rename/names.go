@@ -46,7 +46,7 @@ func (p *plan) planNames() error {
 	if err != nil {
 		return err
 	}
-	live := p.wiki.Pages.IsLive(name)
+	live := p.wiki.Pages.IsLive(name) && !p.LeavesPage
 	if live {
 		p.names[from] = to
 	}
@@ -61,11 +61,31 @@ func (p *plan) planNames() error {
 	} else {
 		err = p.planOwnFiles(owner{from: from, to: to, now: from})
 	}
+	if err == nil && p.isWhole {
+		err = p.planEmptyFolders()
+	}
 	if err != nil {
 		return err
 	}
-	if len(p.names) == 0 {
+	if len(p.names)+len(p.folders) == 0 {
 		return fmt.Errorf("move %q: %w", p.From, page.ErrNoPage)
+	}
+	return nil
+}
+
+// planEmptyFolders finds the new names of the folders that last while they are empty.
+func (p *plan) planEmptyFolders() error {
+	folders, err := p.wiki.Readers.Folders().Within(p.from)
+	if err != nil {
+		return err
+	}
+	p.folders = map[string]string{}
+	for _, folder := range folders {
+		renamed, err := page.ParseName(Pair{p.from, p.to}.Apply(folder))
+		if err != nil {
+			return err
+		}
+		p.folders[folder] = string(renamed)
 	}
 	return nil
 }

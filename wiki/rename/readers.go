@@ -14,6 +14,9 @@ import (
 // returns a *[scoped.ChangeError] if readers change, or if writers do and a person can be asked.
 func (p *plan) planReaders() error {
 	asked := Change{Pairs: p.pairs(), Asked: &Pair{p.from, p.to}, IsFolder: p.isFolder || p.isWhole && !p.LeavesRule, LeavesRule: p.LeavesRule}
+	for _, folder := range slices.Sorted(maps.Keys(p.folders)) { // their names may tell something too
+		asked.Pairs = append(asked.Pairs, Pair{folder, p.folders[folder]})
+	}
 	_, err := Check(p.readers, asked)
 	change, mustAsk := errors.AsType[*scoped.ChangeError](err)
 	if err != nil && !mustAsk {
@@ -22,6 +25,7 @@ func (p *plan) planReaders() error {
 	if !mustAsk {
 		change = &scoped.ChangeError{From: p.from, To: p.to, IsRename: true}
 	}
+	leavesRule := len(change.Writers) > 0
 	if err := p.planBelongings(change); err != nil {
 		return err
 	}
@@ -36,7 +40,7 @@ func (p *plan) planReaders() error {
 	p.change = change
 	hasWarnings := len(change.Webhooks)+len(change.Writers) > 0
 	mustAsk = mustAsk || len(change.GuestsReturn) > 0 || p.Interactive && hasWarnings
-	if p.Confirm || !mustAsk {
+	if p.Confirm || !mustAsk || p.AcceptsFewer && !leavesRule && !change.Widens() {
 		return nil
 	}
 	return change

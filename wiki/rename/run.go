@@ -31,6 +31,10 @@ type Request struct {
 	Allow func(from, to string) error
 	// Confirm accepts that the move changes who can read.
 	Confirm bool
+	// AcceptsFewer is Confirm for a move by which nobody gains the right to read, and no rule is left behind.
+	AcceptsFewer bool
+	// LeavesPage leaves the page of a folder's name.
+	LeavesPage bool
 	// LeavesAttachments leaves the files elsewhere that only the moved pages use, even if they keep wider readers.
 	LeavesAttachments bool
 	// LeavesFiles leaves the files that lie below a page, and its original.
@@ -50,7 +54,7 @@ type Result struct {
 	Files   int
 	Updated []page.Name     // pages whose links were changed, by their new names
 	Rules   []string        // folders that got a copy of a rule
-	Commit  *storage.Commit // of the first moved page; nil for a dry run
+	Commit  *storage.Commit // of the first moved page; nil for a dry run, and if only empty folders move
 	// Accepted are the moved or updated pages that had [page.View.Warnings], by their new names. The move has ended those.
 	Accepted []page.Name
 	// Left are the files that stay, although they lie below the old name, or have other readers than their page now.
@@ -81,6 +85,7 @@ type plan struct {
 	isFile   bool // one file moves; from and to lack page.FilesFolder, like the names of rules
 	readers  *scoped.Plan
 	names    map[string]string // old names of pages and files, to new ones
+	folders  map[string]string // the same for the folders that last while they are empty
 	links    *Relinker
 	broken   map[page.Name]bool  // whether links of a page break, by its new name
 	updated  map[page.Name]bool  // pages whose links change, by their new names
@@ -131,11 +136,14 @@ func (p *plan) saveWithRules(ctx context.Context, concerned []string, steps []pa
 	if err := p.readers.Save(ctx); err != nil {
 		return nil, err
 	}
-	first, err = p.save(ctx, editkind.Move, concerned, steps)
-	if err != nil {
-		return first, err
+	if len(p.names) > 0 { // otherwise only empty folders move
+		first, err = p.save(ctx, editkind.Move, concerned, steps)
+		if err != nil {
+			return first, err
+		}
 	}
-	return first, p.moveDeleted(context.WithoutCancel(ctx))
+	ctx = context.WithoutCancel(ctx)
+	return first, errors.Join(p.wiki.Readers.Folders().Move(ctx, p.folders), p.moveDeleted(ctx))
 }
 
 // planSteps returns what moves, and the pages whose links change, with a step for each.

@@ -22,7 +22,8 @@ import (
 type Readers struct {
 	rules     authz.Rules
 	places    Places
-	outsiders Outsiders // may be nil
+	outsiders Outsiders   // may be nil
+	folders   FolderStore // may be nil
 	by        authz.Principal
 }
 
@@ -238,6 +239,12 @@ func (e *ChangeError) Narrows() bool {
 		}
 	}
 	return false
+}
+
+// Widens reports whether anybody would get a text or a name that they do not get now.
+func (e *ChangeError) Widens() bool {
+	gains := slices.ContainsFunc(e.Changes, func(change authz.ReaderChange) bool { return len(change.Gain) > 0 })
+	return gains || len(e.Webhooks)+len(e.GuestsReturn)+len(e.KeptOpen.Names)+len(e.OpenedPast.Names)+len(e.Opened) > 0
 }
 
 // KeepsReaders reports whether the same people, guests and webhooks get the text afterwards.

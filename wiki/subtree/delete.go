@@ -24,6 +24,9 @@ type Folder struct {
 	Name  page.Name
 	Wiki  rename.Wiki
 	Store Store
+	// IsDirectory means the folder as a drive shows it. The page of its name lies beside it then, and stays. All of its
+	// files go, whoever uses them.
+	IsDirectory bool
 }
 
 // Deletion is what deleting a folder would do.
@@ -33,7 +36,8 @@ type Deletion struct {
 	// Kept counts what the caller may not change, files in conflict, and files that a remaining page uses.
 	Kept int
 
-	steps []page.Step
+	steps   []page.Step
+	folders []string // that would last while they are empty
 }
 
 // Plan finds what would be deleted.
@@ -47,10 +51,10 @@ func (f Folder) Plan(ctx context.Context) (*Deletion, error) {
 	err := f.walk(func(name string, p storage.PathHeads) error {
 		isFile := strings.HasPrefix(name, page.FilesFolder)
 		switch {
-		case !isLive(p.Heads):
+		case !isLive(p.Heads), f.IsDirectory && name == string(f.Name):
 			return nil
 		case !f.Wiki.Readers.MayWrite(name), len(p.Heads) > storage.MaxParents,
-			isFile && (differ(p.Heads) || slices.ContainsFunc(f.Wiki.Links.AllLinkers(name), remains)):
+			isFile && !f.IsDirectory && (differ(p.Heads) || slices.ContainsFunc(f.Wiki.Links.AllLinkers(name), remains)):
 			d.Kept++
 			return nil
 		case len(d.steps) == maxDeleted:
@@ -65,6 +69,17 @@ func (f Folder) Plan(ctx context.Context) (*Deletion, error) {
 		d.steps = append(d.steps, page.Step{{Kind: storage.KindDelete, Path: p.Path, Parents: hashes(p.Heads)}})
 		return nil
 	})
+	if err != nil {
+		return d, err
+	}
+	folders, err := f.Wiki.Readers.Folders().Within(string(f.Name))
+	for _, name := range folders {
+		if f.Wiki.Readers.MayWrite(name) {
+			d.folders = append(d.folders, name)
+		} else {
+			d.Kept++
+		}
+	}
 	return d, err
 }
 
@@ -78,10 +93,16 @@ func (d *Deletion) Digest() string {
 }
 
 // Delete saves a deletion, and returns its first commit, which [Folder.Restore] takes. That is also set if a later
-// part fails. What was edited since the plan stays.
-func (f Folder) Delete(ctx context.Context, d *Deletion, author string) (*storage.Commit, error) {
-	keep := func(int) (page.Step, error) { return nil, nil }
-	return f.Wiki.Pages.Move(ctx, editkind.FolderDeletion, author, summaryOf(f.Name), slices.Clone(d.steps), keep)
+// part fails, and nil if there were only empty folders. What was edited since the plan stays.
+func (f Folder) Delete(ctx context.Context, d *Deletion, author string) (first *storage.Commit, err error) {
+	if len(d.steps) > 0 || len(d.folders) == 0 {
+		keep := func(int) (page.Step, error) { return nil, nil }
+		first, err = f.Wiki.Pages.Move(ctx, editkind.FolderDeletion, author, summaryOf(f.Name), slices.Clone(d.steps), keep)
+	}
+	if err != nil {
+		return first, err
+	}
+	return first, f.Wiki.Readers.Folders().Delete(context.WithoutCancel(ctx), d.folders...)
 }
 
 // summaryOf is the message of each commit that deletes a folder.

@@ -97,7 +97,27 @@ func (f Folder) Restore(ctx context.Context, first storage.Hash, author string) 
 			return err
 		}
 	}
-	return nil
+	return f.restoreEmptyFolders(ctx, first)
+}
+
+// restoreEmptyFolders brings back the empty folders that were deleted together with the commit first, or later.
+func (f Folder) restoreEmptyFolders(ctx context.Context, first storage.Hash) error {
+	start, err := f.revision(first)
+	if err != nil {
+		return err
+	}
+	folders := f.Wiki.Readers.Folders()
+	deleted, err := folders.Deleted(string(f.Name))
+	if err != nil {
+		return err
+	}
+	var names []string
+	for name, when := range deleted {
+		if start.Committer.When().Sub(when) < maxPause && f.Wiki.Readers.MayWrite(name) {
+			names = append(names, name)
+		}
+	}
+	return folders.Make(ctx, names...)
 }
 
 // RestoreFilesOf brings back the files that went with the deletion of a page which is back: those directly below it,

@@ -98,7 +98,11 @@ func (n Notices) RestoreLink(folder page.Name, c *storage.Commit) web.Link {
 // deleting that whole folder. It returns nil for any other commit, for a nil c, and for a reader who may not write
 // name.
 func (n Notices) AboutDeletedFolder(name page.Name, c *storage.Commit) []web.Notice {
-	folder := subtree.DeletedBy(c, name)
+	return n.offerRestore(name, subtree.DeletedBy(c, name), c)
+}
+
+// offerRestore returns the notice for name about the deletion of folder, to which c belongs. folder may be empty.
+func (n Notices) offerRestore(name, folder page.Name, c *storage.Commit) []web.Notice {
 	if folder == "" || n.principal.Accounts && !n.principal.Writes.Has(string(name)) {
 		return nil
 	}
@@ -110,6 +114,6 @@ func (n Notices) AboutDeletedFolder(name page.Name, c *storage.Commit) []web.Not
 // write name.
 func (n Notices) AboutLastDeletion(name page.Name) ([]web.Notice, error) {
 	folder := subtree.Folder{Name: name, Wiki: n.catalog.WithLinks(), Store: n.store}
-	c, err := folder.LastDeletion()
-	return n.AboutDeletedFolder(name, c), err
+	c, deleted, err := folder.LastDeletion()
+	return n.offerRestore(name, deleted, c), err
 }

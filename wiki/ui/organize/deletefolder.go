@@ -65,6 +65,9 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 		first, err := folder.Delete(r.Context(), d, e.Author)
 		return page.Saved{Commit: first}, err
 	})
+	if saved.Commit == nil && err == nil { // it was empty
+		return h.finish(w, r, e.Name, server.PageURL(page.Name(e.Name.Folder())), nil)
+	}
 	if saved.Commit == nil {
 		return err
 	}
