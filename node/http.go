@@ -44,6 +44,7 @@ func (n *Node) routes() []route.Route {
 		n.funding.guard(n.messagingRoutes()),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
+		n.drive.Routes(),
 		n.adminRoutes(),
 		n.funding.guard(n.together.Routes()),
 		n.uploadLimit.Routes(),

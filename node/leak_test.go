@@ -37,6 +37,7 @@ import (
 //   - A page leads on only to what its reader can open, and a printed section has no other words.
 //   - A table of pages lists and counts exactly the pages that its reader can open, and so do suggestions.
 //   - An import puts the files of a page under its rule, or names them.
+//   - The drive lists and gives exactly what its user can open elsewhere, and no move there adds a reader.
 //   - An external user learns of no colleague who has nothing to do with their pages.
 //
 // More seeds: go test ./node -run TestNoWordLeaks -model.seeds 100
@@ -46,6 +47,7 @@ func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
 	t.Run("guesses", checkGuessesLeakNoWord)
 	t.Run("imports", checkImportsLeakNoWord)
+	t.Run("copies on the drive", checkDriveCopiesLeakNoWord)
 	t.Run("external user in every route", checkRoutesLeakNothingOutside)
 	t.Run("external user and colleagues", checkColleaguesStayUnknown)
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
@@ -248,6 +250,7 @@ func (s *leakStep) checkExposures(at *site) {
 		s.checkDocuments(at, who)
 		s.checkOnward(at, who)
 		s.checkTable(at, who)
+		s.checkDrive(at, who)
 		got := map[string]bool{}
 		for address, place := range addresses {
 			for _, word := range wordsAt(at.as[who], address) {

@@ -51,6 +51,7 @@ func (s *leakStep) run() {
 		s.rename, s.rename, s.rename, s.rename, s.renameFolder, s.renameFolder, s.setRule, s.setRule,
 		s.setRule, s.setRule, s.removeRule, s.removeRule,
 		s.changeGroup, s.addWebhook, s.addGuest, s.duplicate, s.duplicate, s.renameInSession, s.renameInSession,
+		s.renameOnDrive, s.renameOnDrive, s.renameFolderOnDrive,
 	})()
 }
 

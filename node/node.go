@@ -41,6 +41,7 @@ import (
 	"github.com/erwik/erwik/team/brand"
 	"github.com/erwik/erwik/team/together"
 	"github.com/erwik/erwik/wiki"
+	"github.com/erwik/erwik/wiki/dav"
 	"github.com/erwik/erwik/wiki/docsearch"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -101,6 +102,7 @@ type Node struct {
 	team         team
 	brand        *brand.Service
 	together     *together.Service
+	drive        *dav.Drive
 	arrangement  arrangement
 	imports      *webimport.Service
 	erasures     erasures
@@ -191,6 +193,7 @@ func (n *Node) steps() []func() error {
 		n.pinBlobs,
 		n.openLeaving,
 		n.openTeam,
+		n.openDrive,
 		n.openTogether,
 		n.openArrangement,
 		n.openImports,
@@ -213,6 +216,7 @@ func (n *Node) steps() []func() error {
 			n.serveRemoteSaves,
 			n.startRuntime,
 			n.startTeam,
+			n.startDrive,
 			n.startTogether,
 			n.startToll,
 			n.keepCertificate,

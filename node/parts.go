@@ -103,6 +103,7 @@ func (n *Node) parts() []part {
 			noContent: "the states of other nodes",
 		},
 		n.foldersPart(),
+		n.drivePart(),
 		n.documentsPart(),
 
 		{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
@@ -34,13 +33,6 @@ func withoutGit() *githttp.Handler {
 	return &githttp.Handler{Config: githttp.Config{
 		Repo: func() (*gitrepo.Repo, error) { return nil, server.ErrNoRoute }, Refresh: func(context.Context) error { return nil },
 	}}
-}
-
-// gitToken lets git send the edit token as a password, because it knows no other way.
-func gitToken(r *http.Request) {
-	if _, password, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, githttp.Path+"/") {
-		r.Header.Set("Authorization", "Bearer "+password)
-	}
 }
 
 // aboutGit answers a browser at the address of the repository.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/gorilla/mux"
 
@@ -64,7 +65,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if h.intercept != nil && h.intercept(server.RouteFront{RouteHost: h.host}, w, r) {
 		return
 	}
-	gitToken(r)
+	if route.IsDrive(r.URL.Path) || strings.HasPrefix(r.URL.Path, githttp.Path+"/") {
+		route.TakePasswordAsToken(r)
+	}
 	if h.NodeInfo.Copying() != nil {
 		w.Header().Set(remotepage.OutdatedHeader, "1")
 	}

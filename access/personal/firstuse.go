@@ -21,6 +21,9 @@ func (svc *Service) AtFirstUse(next route.Interceptor, log *slog.Logger) route.I
 		if err != nil || !s.Sharing.Personal || !addressHas(r, s.Sharing.Parent+"/") && !hidesTarget(r) {
 			return false
 		}
+		if route.IsDrive(r.URL.Path) {
+			route.TakePasswordAsToken(r)
+		}
 		by := front.Principal(front.FromClient(r))
 		mayNeed := addressHas(r, s.Sharing.Parent+"/"+by.Name) || hidesTarget(r) && !by.Can(authz.Admin)
 		if !mayNeed || !by.Personal || folderOf(s, by.User) != "" {

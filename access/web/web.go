@@ -118,7 +118,7 @@ func New(cfg Config) *Handler {
 
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
-	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
+	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.driveRoutes(), h.adminRoutes(),
 		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(),
 		h.forGuests.routes(), h.forOwners.routes(h.challenge(authz.Account)))
 	return h.NamingUnconfirmed(routes)

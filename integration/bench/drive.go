@@ -59,7 +59,7 @@ func (b driveBench) measure() error {
 	b.add(row{"CPU to rename the directory of 4,000", ours.rename.Seconds(), "s", "Syncthing", theirs.rename.Seconds(), atMost(2)})
 	b.add(row{"from a saved spreadsheet to the other folder", ours.save.Seconds(), "s", "Syncthing", theirs.save.Seconds(), atMost(0.4)})
 	b.add(row{"idle memory with 40,000 files", float64(ours.memory >> 20), "MiB", "Syncthing", float64(theirs.memory >> 20), atMost(1.5)})
-	return nil
+	return b.measureWebDAV()
 }
 
 func (b driveBench) costsOf(open func(name string) (*drive, error)) (costs driveCosts, err error) {

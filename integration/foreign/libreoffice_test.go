@@ -31,8 +31,12 @@ type office struct {
 }
 
 func openOffice(t *testing.T, network *harness.Network, name string, args ...string) *office {
-	o := &office{t: t, dir: t.TempDir(), log: &harness.Tail{}}
-	o.node = network.Node(name, append(args, "--folder", o.dir+"=Drive")...).Start().AwaitReady()
+	dir := t.TempDir()
+	return officeAt(t, network.Node(name, append(args, "--folder", dir+"=Drive")...).Start().AwaitReady(), dir)
+}
+
+func officeAt(t *testing.T, node *harness.Node, dir string) *office {
+	o := &office{t: t, node: node, dir: dir, log: &harness.Tail{}}
 	pipe := rand.Text()
 	program := exec.Command("localc", "--headless", "--norestore", "--nodefault", "-env:UserInstallation=file://"+t.TempDir(), "--accept=pipe,name="+pipe+";urp;")
 	program.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // its launcher starts another process

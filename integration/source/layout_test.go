@@ -115,7 +115,7 @@ var importers = map[string][]string{
 	"github.com/beevik/etree":            {"wiki/importer/docx"},
 	"github.com/bep/imagemeta":           {"internal/lib/orientation"},
 	"golang.org/x/mod":                   {"services/runtime"},
-	"golang.org/x/sync":                  {"services/broker", "services/runtime", "storage", "wiki/thumbnail", "wiki/search"},
+	"golang.org/x/sync":                  {"integration/bench", "services/broker", "services/runtime", "storage", "team/emptyfolder", "wiki/thumbnail", "wiki/search"},
 	"golang.org/x/time":                  {"cluster/internal/files", "internal/secret/guess", "access", "services"},
 	"golang.org/x/crypto":                {"operate/carry/envelope", "operate/https", "access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives

@@ -58,7 +58,10 @@ func (r Route) String() string { return r.Method + " " + r.Path }
 
 // Check returns an error for the first route that is incomplete or declared twice.
 func Check(routes []Route) error {
-	methods := []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
+	methods := []string{
+		http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete,
+		http.MethodOptions, MethodPropfind, "PROPPATCH", "MKCOL", "COPY", "MOVE", "LOCK", "UNLOCK",
+	}
 	seen := make(map[string]bool)
 	for _, r := range routes {
 		switch {

@@ -91,6 +91,20 @@ func (s *Service) stillHaving(selected *selection.Selection) ([]i18n.Message, er
 	for _, page := range s.cfg.Sessions.Unsaved(selected.Pattern.Has) {
 		all = append(all, i18n.Format("people are writing “%s” together, and their unsaved text has it; have them save, and erase again", page))
 	}
+	folders, err := s.cfg.Wiki.KeptFolders(selected.Pattern.Has)
+	if err != nil {
+		return nil, err
+	}
+	if len(folders) > 0 {
+		all = append(all, i18n.Format("the text stays in the names of these folders, until you rename or delete them: %s", words.List(folders)))
+	}
+	temporary, err := s.cfg.Wiki.TemporaryFiles()
+	if err != nil {
+		return nil, err
+	}
+	if len(temporary) > 0 && selected.Kind == api.EraseText {
+		all = append(all, i18n.Format("the drive has these files under temporary names, which were not searched; erase again in ten minutes: %s", words.List(temporary)))
+	}
 	accounts, err := s.cfg.Wiki.Accounts(selected.Pattern.Has)
 	if len(accounts) > 0 {
 		all = append(all, i18n.Format("these accounts have or had it in their profile, which stays on the disks and in backups even after their removal: %s",

@@ -86,6 +86,11 @@ func (s *Service) record(ctx context.Context, by string, selected *selection.Sel
 	if err := selected.Clean(ctx, by); err != nil {
 		return "", err
 	}
+	if selected.Kind == api.ErasePage || selected.Kind == api.EraseFile { // or a folder would go on showing the name
+		if err := s.cfg.Wiki.EndEmptiedFolders(ctx, selected.Paths()); err != nil {
+			return "", err
+		}
+	}
 	return s.cfg.Ledger.Add(ctx, withDuplicates(s.cfg.Store, selected.Value), by, i18n.Phrase("erased content from the history").String())
 }
 

@@ -58,6 +58,12 @@ type Wiki interface {
 	GuestLinks(by authz.Principal, folder string) ([]api.GuestLink, error)
 	// Accounts returns the users, also removed ones, of whose profile any version is wanted.
 	Accounts(isWanted func(text string) bool) ([]string, error)
+	// KeptFolders returns the folders that last while they are empty, and whose names are wanted.
+	KeptFolders(isWanted func(text string) bool) ([]string, error)
+	// EndEmptiedFolders deletes those that were kept for the pages and files at some paths, and have no other.
+	EndEmptiedFolders(ctx context.Context, paths []string) error
+	// TemporaryFiles returns the files that this node holds under temporary names. No commit has them yet.
+	TemporaryFiles() ([]string, error)
 }
 
 // Git is the branch main.

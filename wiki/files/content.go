@@ -33,7 +33,7 @@ const (
 // time, and has at most one chunk in memory.
 type fileContent struct {
 	ctx   context.Context
-	h     *Handler
+	h     *server.View
 	v     *page.FileVersion
 	until int64         // the last byte that the reader is expected to want
 	held  *limit.Holder // nil if the file is complete
@@ -49,6 +49,10 @@ type fileContent struct {
 
 // openFile returns the bytes of v, for the response w to the request r. The caller closes the result.
 func (h *Handler) openFile(w http.ResponseWriter, r *http.Request, v *page.FileVersion) *fileContent {
+	return openContent(h.View, w, r, v)
+}
+
+func openContent(h *server.View, w http.ResponseWriter, r *http.Request, v *page.FileVersion) *fileContent {
 	c := &fileContent{ctx: r.Context(), h: h, v: v, index: -1, until: v.Manifest.Size - 1}
 	if v.Missing > 0 {
 		c.held = h.HoldAnswer(w, r)

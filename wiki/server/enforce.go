@@ -48,7 +48,7 @@ func (h *RouteHost) enforce(row route.Route) Action {
 		}
 		return refusal
 	}
-	if row.Method == http.MethodGet && row.Permission == authz.ReadSome && row.Limit != route.Unlimited {
+	if route.Reads(row.Method) && row.Permission == authz.ReadSome && row.Limit != route.Unlimited {
 		return h.repeatIfRightsChange(serve)
 	}
 	return func(w http.ResponseWriter, r *http.Request) error { return serve(w, r, h.Principal(r)) }

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -165,6 +166,9 @@ func (s *Shared) failJSON(w http.ResponseWriter, r *http.Request, err error) {
 		s.Log.Error("encode problem", "err", err)
 	}
 	SetProblemHeaders(w.Header(), p, err)
+	if p.Status == http.StatusUnauthorized && route.IsDrive(r.URL.Path) {
+		w.Header().Set("WWW-Authenticate", `Basic realm="erwik: your login, and a token as the password", charset="UTF-8"`)
+	}
 	w.Header().Set("Content-Type", "application/problem+json")
 	Answer(w, r, p.Status, buffer.Bytes())
 }

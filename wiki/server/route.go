@@ -50,7 +50,11 @@ func (h *RouteHost) Dispatch(routes ...route.Route) http.Handler {
 		actions[http.MethodGet] = h.orResult(show)
 	}
 	path := routes[0].Path
-	allow := strings.Join(append(slices.Sorted(maps.Keys(actions)), http.MethodOptions), ", ")
+	methods := slices.Sorted(maps.Keys(actions))
+	if actions[http.MethodOptions] == nil {
+		methods = append(methods, http.MethodOptions)
+	}
+	allow := strings.Join(methods, ", ")
 	count := h.Metrics.Route(routeLabel(path))
 	stream := path == EventsPath || path == ChangesPath
 	return http.HandlerFunc(func(plain http.ResponseWriter, r *http.Request) {
@@ -61,9 +65,11 @@ func (h *RouteHost) Dispatch(routes ...route.Route) http.Handler {
 		defer w.releaseMemory()
 		run := actions[r.Method]
 		err := cmp.Or(h.front.checkOrigin(r), h.Guard.checkBearer(r))
-		switch {
-		case r.Method == http.MethodOptions:
+		if r.Method == http.MethodOptions {
 			w.Header().Set("Allow", allow)
+		}
+		switch {
+		case r.Method == http.MethodOptions && run == nil:
 			w.WriteHeader(http.StatusNoContent)
 		case run == nil:
 			err = errMethod(r.Method, allow)
@@ -105,7 +111,7 @@ func ToBarePath(w http.ResponseWriter, r *http.Request) {
 // answer begins. A save waits for a slot after its body has arrived. If all slots are
 // taken, programs are refused before their body is read.
 func (s *Server) serve(w *recorder, r *http.Request, limiter *limit.Requests, run Action) error {
-	if r.Method != http.MethodGet && r.Method != http.MethodHead {
+	if !route.Reads(r.Method) {
 		program := r.Method != http.MethodPost || IsForPrograms(r.URL.Path) // forms are read first, so that the answer can show their text
 		if program && s.Limits.Saves.Full() {
 			return s.Limits.Saves.Refuse(limit.ErrBusy)
@@ -152,7 +158,7 @@ func IsForPrograms(path string) bool {
 	case "/-/mcp":
 		return true
 	}
-	return strings.HasPrefix(path, APIPrefix)
+	return strings.HasPrefix(path, APIPrefix) || route.IsDrive(path)
 }
 
 // fail answers with an error, as a problem for programs and a page for people.

@@ -24,6 +24,8 @@ const (
 	SentCommits    = 48 * mib // that are read ahead for long pulls
 	FilePieces     = 16 * mib // that are requested from neighbors, and not stored yet
 	PassingFiles   = 32 * mib // chunks that readers want, and the disk has no room for
+	SentPages      = 16 * mib // that a client of WebDAV has just saved, as it has sent them
+	DeadProperties = 4 * mib  // that those clients have set
 	CachedValues   = 64 * mib // of buckets
 
 	// rest is for what has no limit of its own: stacks, the catalog, records.
@@ -31,7 +33,7 @@ const (
 
 	node = RequestBodies + Responses + RenderedPages + WholeViews + MergedPages + Menus + GitObjects + GitDeltas +
 		DatabaseBlocks + Heads + WaitingCommits + InlineCommits + PulledCommits + SentCommits +
-		FilePieces + PassingFiles + CachedValues + PageNames + rest
+		FilePieces + PassingFiles + SentPages + DeadProperties + CachedValues + PageNames + rest
 )
 
 // The further budgets of a node that runs a broker.

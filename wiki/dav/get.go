@@ -1,0 +1,50 @@
+package dav
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/erwik/erwik/wiki/files"
+)
+
+// get serves GET and HEAD. Only the entity tag validates a copy: a file can change twice in a second, and its date can go back.
+func (q *request) get() error {
+	e, err := q.find()
+	if err != nil {
+		return err
+	}
+	if e.isFolder {
+		return errMethod(q.r.Method, q.path)
+	}
+	var bytesOf io.ReadSeeker = bytes.NewReader(e.text)
+	switch {
+	case e.version != nil:
+		download, err := files.OpenDownload(q.view, q.w, q.r, e.version, e.etag)
+		if err != nil {
+			return err
+		}
+		defer download.Close()
+		bytesOf = download
+	case e.held != nil && e.held.File != "":
+		file, err := q.drive.held.open(*e.held)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		bytesOf = file
+	}
+	if q.r.Method == http.MethodGet && e.isStored() {
+		if err := q.noteFetched(e); err != nil { // a full disk must not stop reading
+			q.view.Log.Warn("note which revision a client has fetched", "err", err)
+		}
+	}
+	header := q.w.Header()
+	header.Set("Content-Type", "application/octet-stream")
+	header.Set("Content-Disposition", "attachment")
+	header.Set("Etag", e.etag)
+	header.Set("Last-Modified", e.modified.UTC().Format(http.TimeFormat))
+	http.ServeContent(q.w, q.r, "", time.Time{}, bytesOf)
+	return nil
+}
