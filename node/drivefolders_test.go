@@ -146,3 +146,23 @@ func TestFolderAndThePageOfItsNameAreApart(t *testing.T) {
 	d.bob.must(204, "DELETE", "Staff", "")
 	d.bob.wantTree("Crew/", "Crew/Logo.png", "Fixed/", "Fixed/Free.txt", "Fixed/Rules.md", "Staff.md")
 }
+
+func TestLostDirectoryKeepsItsEmptyFolders(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	d := newDriveTeam(t, Config{Folders: []string{dir}})
+	d.bob.put("Acme/Offer.odt", "first")
+	d.bob.put("Acme/Order.odt", "second")
+	d.bob.must(201, "MKCOL", "Acme/Invoices", "")
+	whole := []string{"Acme/", "Acme/Invoices/", "Acme/Offer.odt", "Acme/Order.odt"}
+	awaitDirectory(t, dir, whole...)
+	d.operator.await("doctor", "2 files, equal to the wiki")
+	if err := os.RemoveAll(filepath.Join(dir, "Acme")); err != nil {
+		t.Fatal(err)
+	}
+	synced := d.bob.node.folders[0]
+	timing.Until(t, "the node asks about both files", func() bool { return synced.Status().Gone == 2 })
+	synced.Restore()
+	awaitDirectory(t, dir, whole...)
+	d.bob.wantTree(whole...)
+}

@@ -106,6 +106,7 @@ func followManual(t *testing.T, root string, upgrades map[string]string) {
 		"use/import",
 		"use/mcp",
 		"use/team",
+		"use/webdav",
 		"use/writing",
 	} {
 		follow(filepath.Base(name)+".md", "docs/README.md", "docs/"+name+".md")

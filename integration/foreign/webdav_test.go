@@ -108,10 +108,10 @@ func wantOfferEdited(t *testing.T, n *harness.Node) {
 	t.Helper()
 	awaitRevisions(n, "Acme/Offer.txt", 3, "ann")
 	awaitRevisions(n, "Acme/Draft.txt", 2, "ann")
-	if got := n.AsOperator("file", "get", "Acme/Offer 2027.txt"); got != "second\n" {
+	if got := n.AsOperator("file", "get", "Acme/Offer 2027.txt"); got != "second" {
 		t.Errorf("got %q, want the edited offer", got)
 	}
-	if got := n.AsOperator("file", "ls"); strings.Count(got, "\n") != 1 {
+	if got := n.AsOperator("file", "ls"); strings.Contains(got, "\n") {
 		t.Errorf("got these files, want only the offer:\n%s", got)
 	}
 }
@@ -143,7 +143,7 @@ func TestDavfs2(t *testing.T) {
 		mount -t tmpfs tmpfs /run
 		mount -t tmpfs tmpfs /var/cache/davfs2
 		mkdir /mnt/wiki
-		printf 'delay_upload 0\nuse_proxy 0\n' >/mnt/config
+		printf 'delay_upload 0\nbuf_size 64\n' >/mnt/config # with less, davfs2 1.6 lists no folder under new kernels
 		echo "$TOKEN" | mount -t davfs -o username=ann,conf=/mnt/config "http://$ADDRESS" /mnt/wiki
 		trap 'cd /; umount -i /mnt/wiki' EXIT
 		cd /mnt/wiki

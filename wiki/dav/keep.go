@@ -61,10 +61,12 @@ func (s *session) keep(path string, now time.Time) error {
 	if isRefusal(err) && isPage(path) { // it is too long for a page, or no text
 		err = s.keepAs(e, path+".txt")
 	}
-	switch {
-	case errors.Is(err, fs.ErrNotExist), isRefusal(err) && h.File == "": // the wiki has its bytes
-		return s.drive.held.drop(h)
-	case isRefusal(err) && server.RouteErrorOf(err).Code == "erased":
+	if err == nil {
+		return nil
+	}
+	code := server.RouteErrorOf(err).Code
+	wikiHasBytes := isRefusal(err) && h.File == "" || code == "readers_change" // see checkContent
+	if wikiHasBytes || code == "erased" || errors.Is(err, fs.ErrNotExist) {
 		return s.drive.held.drop(h)
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/filesys"
@@ -32,6 +33,9 @@ type emptyDirs struct {
 
 	stepping sync.Mutex // is held during a step, and guards version
 	version  uint64     // of the wiki's folders, when they were last compared
+
+	// areLost says that a missing directory is no deletion: the folder is on another disk, or is being restored.
+	areLost atomic.Bool
 
 	mu      sync.Mutex
 	stored  *statetable.Table[string] // the names of the folders that have had a directory, by its path
@@ -115,7 +119,7 @@ func (e *emptyDirs) step(ctx context.Context) error {
 	if f.isAtRest() {
 		due = e.takeDue()
 	}
-	if version == e.version && len(due) == 0 || !f.usable() {
+	if version == e.version && len(due) == 0 && !e.areLost.Load() || !f.usable() {
 		return nil
 	}
 	root, err := f.openRoot()
@@ -123,6 +127,12 @@ func (e *emptyDirs) step(ctx context.Context) error {
 		return nil // the scan reports it
 	}
 	defer root.Close()
+	if e.areLost.Swap(false) {
+		e.version = 0 // which the wiki's never is
+		if err := e.forgetAbsent(root); err != nil {
+			return err
+		}
+	}
 	if version != e.version {
 		if err := e.writeOut(root, folders); err != nil {
 			return err
@@ -133,6 +143,16 @@ func (e *emptyDirs) step(ctx context.Context) error {
 		return err
 	}
 	return e.takeNew(ctx, root, folders, due)
+}
+
+// forgetAbsent lets the folders whose directories are missing count as new ones.
+func (e *emptyDirs) forgetAbsent(root *os.Root) (errs error) {
+	for dir := range e.kept() {
+		if _, err := root.Lstat(dir); err != nil {
+			errs = errors.Join(errs, e.setKept(dir, ""))
+		}
+	}
+	return errs
 }
 
 // isAtRest reports whether no file waits to be compared, or to be found again.

@@ -169,7 +169,10 @@ func (f *Folder) Restore() int {
 		}
 		f.ask(f.baselines.paths((*baseline).known))
 	}
-	return f.answer(func(git string) { f.baselines.set(git, nil) })
+	return f.answer(func(git string) {
+		f.baselines.set(git, nil)
+		f.empty.areLost.Store(true)
+	})
 }
 
 func (f *Folder) answer(each func(git string)) int {

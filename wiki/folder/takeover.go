@@ -27,6 +27,7 @@ func (f *Folder) takeOver(root *os.Root, found *marker, foreign bool) error {
 	if _, err := f.copies.forgetAbsent(root); err != nil {
 		return err
 	}
+	f.empty.areLost.Store(true)
 	absent := f.absent(root)
 	switch {
 	case same, len(absent) == 0:

@@ -14,7 +14,7 @@ import (
 type FolderStore interface {
 	// Names returns all of them, sorted. The caller must not change them.
 	Names() ([]string, error)
-	// Version returns a number that differs once Names has changed.
+	// Version returns a number above 0 that differs once Names has changed.
 	Version() (uint64, error)
 	// Deleted returns when the folders whose names are wanted were last deleted.
 	Deleted(isWanted func(name string) bool) (map[string]time.Time, error)

@@ -72,13 +72,14 @@ def main():
     for line in sys.stdin:
         command, _, argument = line.rstrip("\n").partition(" ")
         answer = "done"
-        address, options = locate(argument)
         if command == "create":
+            address, options = locate(argument)
             document = desktop.loadComponentFromURL("private:factory/scalc", "_blank", 0, hidden)
             excel = PropertyValue(Name="FilterName", Value="Calc MS Excel 2007 XML")
             document.storeAsURL(address, (excel, *options))
             document.close(True)
         elif command == "open":
+            address, options = locate(argument)
             document = desktop.loadComponentFromURL(address, "_blank", 0, hidden + options)
             answer = " ".join(["read-only" if document.isReadonly() else "writable", *cells(document)])
         elif command == "add":
