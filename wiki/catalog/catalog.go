@@ -60,6 +60,9 @@ type entries struct {
 	menu    *sortedSet[menuItem]
 	tags    map[string]*tag
 	folders map[string]int // how many pages lie below
+	// files has the files by the bytes of their names, and fileFolders how many lie below each folder.
+	files       *sortedSet[*entry]
+	fileFolders map[string]int
 	// weighted has the pages whose weights count in each folder, by name.
 	weighted map[string][]*entry
 	assigned taskIndex
@@ -136,7 +139,8 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		ordered: newSortedSet(func(a, b *entry) bool { return a.key < b.key }),
 		menu:    newSortedSet(menuItem.before),
 		reviews: newSortedSet(dueEarlier),
-		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
+		files:   newSortedSet(func(a, b *entry) bool { return a.name < b.name }), fileFolders: make(map[string]int),
+		tags: make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
 	c.rules.Store(&knownRules{})
 	return c
@@ -248,7 +252,10 @@ func (c *Catalog) put(e *entry) {
 func (c *Catalog) add(e *entry) {
 	c.relist(e.name, func() { c.index.add(e) })
 	c.turn(e)
-	if !e.isFile() {
+	if e.isFile() {
+		c.files.ReplaceOrInsert(e)
+		c.countFile(e, 1)
+	} else {
 		c.ordered.ReplaceOrInsert(e)
 		c.menu.ReplaceOrInsert(pageItem(e))
 		c.count(e.name, 1)
@@ -271,7 +278,10 @@ func (c *Catalog) remove(e *entry) {
 	delete(c.contested, e)
 	c.relist(e.name, func() { c.index.remove(e) })
 	c.turn(e)
-	if !e.isFile() {
+	if e.isFile() {
+		c.files.Delete(e)
+		c.countFile(e, -1)
+	} else {
 		c.ordered.Delete(e)
 		c.menu.Delete(pageItem(e))
 		c.count(e.name, -1)

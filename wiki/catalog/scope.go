@@ -18,8 +18,16 @@ func (c *Catalog) Within(pages *page.Service, reads, writes *authz.Scope) *Catal
 func (c *Catalog) hides(e *entry) bool { return !c.reads.Has(e.name) }
 
 // pagesBelow counts the visible pages below a folder. The caller holds the lock.
-func (c *Catalog) pagesBelow(folder string) (n int) {
-	if n = c.folders[folder]; n == 0 || c.reads == nil {
+func (c *Catalog) pagesBelow(folder string) int { return c.visibleBelow(folder, c.folders, "") }
+
+// filesBelow is pagesBelow for files.
+func (c *Catalog) filesBelow(folder string) int {
+	return c.visibleBelow(folder, c.fileFolders, page.FilesFolder)
+}
+
+// visibleBelow returns the visible part of counts[folder]. The names of what is counted begin with root.
+func (c *Catalog) visibleBelow(folder string, counts map[string]int, root string) (n int) {
+	if n = counts[folder]; n == 0 || c.reads == nil {
 		return n
 	}
 	if !c.reads.Has(folder) {
@@ -30,14 +38,14 @@ func (c *Catalog) pagesBelow(folder string) (n int) {
 		if border == folder || !strings.HasPrefix(border, prefix) {
 			continue
 		}
-		pages := c.folders[border]
-		if c.byName[border] != nil {
-			pages++
+		within := counts[border]
+		if c.byName[root+border] != nil {
+			within++
 		}
 		if !inside {
-			pages = -pages
+			within = -within
 		}
-		n += pages
+		n += within
 	}
 	return n
 }
