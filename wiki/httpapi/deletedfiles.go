@@ -5,12 +5,10 @@ package httpapi
 
 import (
 	"encoding/hex"
-	"errors"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/page/ancestry"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -39,38 +37,15 @@ func ListDeletedFiles(view *server.View, prefix, after string, limit int) (delet
 // describe returns nil unless the file at p belongs in the list.
 func describe(view *server.View, p storage.PathHeads) (*api.DeletedFile, error) {
 	name, isFile := page.FileOfPath(p.Path)
-	if !isFile || len(p.Heads) == 0 || view.Pages.FileLive(name) {
+	if !isFile {
 		return nil, nil
 	}
-	heads := api.Map(p.Heads, func(h storage.Head) storage.Hash { return h.Hash })
-	if renamed, err := view.Pages.WasRenamed(heads); err != nil || renamed {
-		return nil, err
-	}
-	last, err := lastVersion(view, name, heads)
-	if err != nil || last == nil {
-		return nil, err
-	}
-	deletion, err := view.Store.Commit(heads[0])
-	if err != nil {
+	f, err := view.Pages.DeletedFile(name)
+	if err != nil || f == nil {
 		return nil, err
 	}
 	return &api.DeletedFile{
-		Path: string(name), Commit: deletion.Hash, Time: deletion.Author.When(), Author: deletion.Author.Name,
-		Size: last.Manifest.Size, SHA256: hex.EncodeToString(last.Manifest.SHA256[:]), Missing: last.Missing,
+		Path: string(name), Commit: f.Deletion.Hash, Time: f.Deletion.Author.When(), Author: f.Deletion.Author.Name,
+		Size: f.Last.Manifest.Size, SHA256: hex.EncodeToString(f.Last.Manifest.SHA256[:]), Missing: f.Last.Missing,
 	}, nil
-}
-
-// lastVersion returns what a restore would bring back, or nil if that is erased, or hidden from the reader.
-func lastVersion(view *server.View, name page.FileName, heads []storage.Hash) (*page.FileVersion, error) {
-	uploads, err := ancestry.LastUploads(view.Store, heads)
-	if err != nil {
-		return nil, err
-	}
-	for _, h := range uploads {
-		v, err := view.Pages.FileRevision(name, h)
-		if !errors.Is(err, storage.ErrErased) && !errors.Is(err, page.ErrNoRevision) {
-			return v, err
-		}
-	}
-	return nil, nil
 }

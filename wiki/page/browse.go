@@ -205,25 +205,36 @@ func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next 
 
 // newest lists the pages with wanted heads.
 func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]storage.Head) bool) (pages []Listed, next uint64, err error) {
-	limit = bound(limit)
-	next, err = s.store.NewestPaths(prefix, before, func(p storage.PathHeads) bool {
+	paths, next, err := s.newestPaths(prefix, before, bound(limit), func(p storage.PathHeads) bool {
 		name, ok := NameOfPath(p.Path)
-		if !ok || !strings.HasPrefix(string(name), prefix) || !wanted(p.Heads) {
+		return ok && strings.HasPrefix(string(name), prefix) && wanted(p.Heads)
+	})
+	for _, p := range paths {
+		name, _ := NameOfPath(p.Path)
+		pages = append(pages, Listed{name, p.Heads})
+	}
+	return pages, next, err
+}
+
+// newestPaths lists at most limit wanted paths, in the order of NewestPages.
+func (s *Service) newestPaths(prefix string, before uint64, limit int, wanted func(storage.PathHeads) bool) (paths []storage.PathHeads, next uint64, err error) {
+	next, err = s.store.NewestPaths(prefix, before, func(p storage.PathHeads) bool {
+		if !wanted(p) {
 			return true
 		}
-		if len(pages) == limit {
+		if len(paths) == limit {
 			return false
 		}
-		pages = append(pages, Listed{name, p.Heads})
+		paths = append(paths, p)
 		return true
 	})
 	if err != nil {
 		return nil, 0, fmt.Errorf("list pages: %w", err)
 	}
-	if next != 0 && len(pages) == limit { // pages after the last one were not checked yet
-		next = storage.PathHeads{Heads: pages[limit-1].Heads}.NewestArrival()
+	if next != 0 && len(paths) == limit { // paths after the last one were not checked yet
+		next = paths[limit-1].NewestArrival()
 	}
-	return pages, next, nil
+	return paths, next, nil
 }
 
 // NewestConflicts is Conflicts, with the old name of each [Split], in the order of NewestPages. Each call looks at as

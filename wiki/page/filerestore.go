@@ -65,7 +65,8 @@ func (s *Service) revertFile(ctx context.Context, name FileName, e Edit, to stor
 }
 
 // ownFileRevision reads a revision whose file stands at name now, or is deleted there. Content that a rename has taken
-// elsewhere must not come back under its old name, where it may have more readers.
+// elsewhere must not come back under its old name, where it may have more readers. An edit in conflict with the rename
+// has never left.
 func (s *Service) ownFileRevision(name FileName, h storage.Hash) (*FileVersion, error) {
 	unknown := fmt.Errorf("revision %s of file %q: %w", h, name, ErrNoRevision)
 	r, err := s.store.Revision(h)
@@ -83,8 +84,12 @@ func (s *Service) ownFileRevision(name FileName, h storage.Hash) (*FileVersion, 
 	if err != nil {
 		return nil, err
 	}
+	heads, err := s.store.Heads(name.Path())
+	if err != nil {
+		return nil, fmt.Errorf("read heads of file %q: %w", name, err)
+	}
 	switch present := last.Path; {
-	case present == name.Path():
+	case present == name.Path(), slices.Contains(hashes(heads), h):
 		return s.FileRevision(savedAs, h)
 	case savedAs == name && s.Holds(Name(FileName(present).Shown())):
 		return nil, &fileExistsError{name: name, present: FileName(present)}
