@@ -38,6 +38,9 @@ func plantCanary(c caller) (commit string) {
 	c.want(201, "POST", "move", `{"from": "Vault/`+canaryText+`-out", "to": "After"}`)
 	c.create("Vault/"+canaryText+"-deleted", canaryText)
 	c.want(200, "DELETE", "pages/Vault/"+canaryText+"-deleted?base=current", "")
+	c.putRevisions("Vault/"+canaryText+"-folder/kept.txt", canaryText)
+	c.putRevisions("Vault/"+canaryText+"-deleted.txt", canaryText)
+	c.deleteFiles("Vault/" + canaryText + "-deleted.txt")
 	for _, version := range []string{"one", "two"} {
 		draft := storage.Draft{Kind: storage.KindPage, Path: "Vault/" + canaryText + "-conflict.md", Content: []byte(version), Author: storage.Ident{Name: "a"}}
 		if _, err := c.node.store.Save(c.t.Context(), draft); err != nil {
@@ -88,6 +91,9 @@ func probes(c caller, commit string) (all []probe) {
 
 func readProbes(path, name, commit string, op *openapi3.Operation) []probe {
 	queries := []string{"", "?q=walrus", "?in=Vault", "?page=" + canaryPage, "?name=" + strings.ToLower(canaryPage)}
+	if path == "/-/deleted" {
+		queries = append(queries, "?files", "?files&in=Vault")
+	}
 	if !strings.HasPrefix(path, "/-/") || strings.HasPrefix(path, "/-/files/") {
 		queries = []string{"", "?history", "?blame", "?edit", "?move", "?rename", "?delete", "?diff=", "?diff=.." + commit, "?edit&rev=" + commit, "?print", "?review", "?diff=&since=" + commit}
 	}

@@ -36,6 +36,7 @@ import (
 //   - A search lists and counts exactly the documents that its reader can open now.
 //   - A page leads on only to what its reader can open, and a printed section has no other words.
 //   - A table of pages lists and counts exactly the pages that its reader can open, and so do suggestions.
+//   - Folders list and count exactly the files that their reader can open, and no other deleted file is listed.
 //   - An import puts the files of a page under its rule, or names them.
 //   - The drive lists and gives exactly what its user can open elsewhere, and no move there adds a reader.
 //   - An external user learns of no colleague who has nothing to do with their pages.
@@ -251,6 +252,7 @@ func (s *leakStep) checkExposures(at *site) {
 		s.checkOnward(at, who)
 		s.checkTable(at, who)
 		s.checkDrive(at, who)
+		s.checkFileLists(at, who)
 		got := map[string]bool{}
 		for address, place := range addresses {
 			for _, word := range wordsAt(at.as[who], address) {

@@ -15,6 +15,9 @@ func everyPage(t *testing.T) map[string]*httptest.ResponseRecorder {
 	second := w.put("docs/Page", "# Title\n\nchanged words\n", first)
 	w.put("docs/Table", "---\nreview: 2001-01-01\n---\n```pages\nin: docs\n```\n")
 	w.fork("Torn", "", "# Same\n\nA\n", "# Same\n\nB\n")
+	w.saveFile("Ann", "A", nil, "docs/torn.png", "docs/more/gone.pdf", "docs/more/kept.pdf")
+	w.saveFile("Bob", "B", nil, "docs/torn.png")
+	w.deleteFile("docs/more/gone.pdf")
 	return map[string]*httptest.ResponseRecorder{
 		"page": w.get("/docs/Page"), "contents": w.get("/docs/Page?rev=" + first), "start": w.get("/"), "missing": w.get("/None"),
 		"saved": w.get("/docs/Page?saved=" + second), "edit": w.get("/docs/Page?edit"), "create": w.get("/None?edit"),
@@ -24,6 +27,7 @@ func everyPage(t *testing.T) map[string]*httptest.ResponseRecorder {
 		"folder": w.get("/docs"), "pages": w.get("/-/pages"), "search": w.get("/-/search?q=words"), "no search": w.get("/-/search"),
 		"tags": w.get("/-/tags"), "tag": w.get("/-/tags?tag=x"), "wanted": w.get("/-/wanted"), "orphans": w.get("/-/orphans"), "backlinks": w.get("/-/backlinks/docs/Page"),
 		"new": w.get("/-/new"), "reader": w.get("/-/name"), "nodes": w.get("/-/nodes"), "files": w.get("/-/files/"), "file": w.get("/-/files/none.png?history"),
+		"torn file": w.get("/-/files/docs/torn.png?history"), "deleted files": w.get("/-/deleted?files"), "deleted file": w.get("/-/files/?path=docs/more/gone.pdf"),
 		"table": w.get("/docs/Table"), "review": w.get("/docs/Table?review"),
 		"move": w.get("/docs/Page?move"), "delete": w.get("/docs/Page?delete"),
 		"no history": w.get("/None?history"), "help": w.get("/Help/Editing"),

@@ -378,10 +378,10 @@ func TestFileConflict(t *testing.T) {
 	if shown := w.get("/-/files/a.txt").Body.String(); shown != texts[0] {
 		t.Errorf("shown is %q, the smallest head has %q", shown, texts[0])
 	}
-	if page := w.get("/-/files/a.txt?history").Body.String(); !strings.Contains(page, "Both versions") {
+	if page := w.get("/-/files/a.txt?history").Body.String(); strings.Count(page, "Keep this version") != 2 {
 		t.Errorf("the page of the file does not say it: %s", page)
 	}
-	w.awaitBody("/-/conflicts", `href="/-/files/a.txt"`, `Conflicts <span class="n">1</span>`)
+	w.awaitBody("/-/conflicts", `href="/-/files/a.txt?history"`, `Conflicts <span class="n">1</span>`)
 	wantStatus(t, w.do("PUT", "/-/files/a.txt", "ours"), 409)
 	wantStatus(t, w.do("PUT", "/-/files/a.txt?base="+item["heads"].([]any)[0].(string), "settled"), 409)
 	w.putFile("a.txt", "settled", 200, "?base="+item["heads"].([]any)[0].(string)+","+item["heads"].([]any)[1].(string))

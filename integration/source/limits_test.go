@@ -152,6 +152,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/importer/report", "missing words that are listed", "maxLostWords"},
 	{"wiki/manifest", "manifest of an export", "MaxSize"},
 	{"wiki/ui", "zip of a page", "maxPages maxTextBytes maxFiles maxFileBytes maxZips"},
+	{"wiki/ui/listing", "files and subfolders on the screen of a folder", "folderFilesLength"},
 	{"wiki/exporter", "unlisted files that an export names", "maxUnlisted"},
 	{"wiki/ingest", "search for a page's previous import", "maxRevisions maxHistoryBytes"},
 	{"team/watch", "watches of created pages", "maxCreated"},

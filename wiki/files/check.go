@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -42,11 +43,12 @@ func (h *Handler) checkForm(w http.ResponseWriter, r *http.Request, name page.Fi
 	if err != nil {
 		return api.BadRequest("size", "%v", err)
 	}
-	if name, err = uploadName(name, form, form.Get("filename")); err != nil {
+	fixed := name
+	if name, err = uploadName(fixed, form, form.Get("filename")); err != nil {
 		return err
 	}
-	if h.needsConsent(name, form) {
-		return h.askAboutReaders(w, r, name, form, http.NoBody)
+	if question := cmp.Or(h.readersQuestion(name, form), h.kindQuestion(fixed, form, form.Get("filename"))); question != "" {
+		return h.askAgain(w, r, name, form, question)
 	}
 	e, err := fileEdit(name, form.Get, form["base"])
 	if err != nil {

@@ -24,6 +24,9 @@ import (
 
 func fileURL(name page.FileName) string { return markdown.URL(name.Shown()) }
 
+// versionsURL returns the address of the screen of a file.
+func versionsURL(name page.FileName) string { return fileURL(name) + "?history" }
+
 // fileName reads a file's name in an address.
 func fileName(r *http.Request) (page.FileName, error) {
 	return page.ParseFileName(mux.Vars(r)["path"])

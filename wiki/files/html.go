@@ -9,15 +9,12 @@ import (
 	"net/http"
 	"net/url"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
-	"github.com/erwik/erwik/wiki/thumbnail"
 	"github.com/erwik/erwik/wiki/ui/history"
 	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/media"
@@ -43,11 +40,16 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if len(upload.Remarks) > 0 { // below the list, nobody would see them
+		if upload.Deleted, err = h.findDeleted(name, linkingPage(r)); err != nil {
+			return err
+		}
+		if len(upload.Remarks) > 0 || upload.Deleted != nil { // below the list, nobody would see them
 			return screens.Respond(w, r, http.StatusOK, h.Web, upload)
 		}
 	}
 	show := &web.Files{Chrome: h.Layout().Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
+	folder := page.Name(show.Prefix).Folder()
+	show.FolderURL, show.DeletedURL = layout.FilesURL(folder), history.DeletedFilesURL(folder)
 	show.Form.Path = cmp.Or(query.Get("path"), h.uploadFolder(show.Prefix))
 	show.Form.Locked = h.Layout().IsLocked(strings.TrimSuffix(show.Form.Path, "/"))
 	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
@@ -56,7 +58,9 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	show.Chrome.Active, show.Chrome.NoIndex = "files", true
 	for _, f := range files {
-		show.Items = append(show.Items, h.fileRow(f.Shown, f.Name, f.Conflict))
+		row := h.fileRow(f.Shown)
+		row.Conflict = f.Conflict
+		show.Items = append(show.Items, row)
 	}
 	if next != "" {
 		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "q": {show.Query}, "cursor": {next}}.Encode()
@@ -77,104 +81,12 @@ func (h *Handler) fileForm(r *http.Request) web.FileForm {
 	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r), Most: media.Size(h.Lang, h.receiver().Most())}
 }
 
-// previewBytes is the largest image that a list shows as it is. The browser loads it whole.
-const previewBytes = 512 << 10
-
 // fileRow describes a revision of a file.
-func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool) web.FileRow {
-	row := web.FileRow{Revision: h.Layout().Words().Revision(v.Commit), Name: string(name), Conflict: conflict}
-	row.Folder = row.Name[:strings.LastIndex(row.Name, "/")+1]
-	if v.Manifest != nil {
-		row.Size = media.Size(h.Lang, v.Manifest.Size)
-		row.Thumbnail = v.Missing == 0 && thumbnail.Fits(row.Name, v.Manifest.Size)
-		row.Preview = !row.Thumbnail && name.IsImage() && v.Missing == 0 && v.Manifest.Size <= previewBytes
-	}
-	if v.Missing > 0 {
-		row.Missing = media.Size(h.Lang, v.Missing)
-	}
-	return row
+func (h *Handler) fileRow(v *page.FileVersion) web.FileRow {
+	return media.Row(h.Lang, h.Layout().Words().Revision(v.Commit), v)
 }
 
-// filePage serves GET /-/files/{path}?history: revisions, and forms to replace
-// or delete the file. The revisions include those under its earlier names; with &name, they are all that were saved
-// under this one, even of other files.
-func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.FileName) error {
-	before, err := server.ArrivalOf(r)
-	if err != nil {
-		return err
-	}
-	f, err := h.Pages.File(name)
-	if err != nil {
-		return err
-	}
-	byName, isRenamed := r.URL.Query().Has("name"), h.Pages.RenamedTo(page.Name(name.Shown())) != ""
-	if isRenamed && !byName {
-		return h.goneFile(w, r, f)
-	}
-	var revisions []storage.Revision
-	address := fileURL(name) + "?history"
-	if byName {
-		address += "&name"
-		revisions, err = h.Pages.FileHistory(name, before, history.PageLength+1)
-	} else {
-		revisions, err = h.Pages.Lineage(page.Name(name.Shown()), before, history.PageLength+1)
-	}
-	if err != nil {
-		return err
-	}
-	revisions, next := server.CutList(history.PageLength, revisions)
-	if len(revisions) == 0 && before == 0 {
-		return h.missingFile(w, r, f)
-	}
-	show := &web.File{Chrome: h.Layout().Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
-	show.Chrome.NoIndex, show.Renamed = true, isRenamed
-	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
-	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, layout.JoinBase(f.Heads)
-	show.Form.Locked = h.Layout().IsLocked(name.Shown())
-	if f.Conflict {
-		show.Versions = len(f.Versions)
-	}
-	for _, c := range revisions {
-		if c.Erased {
-			show.Items = append(show.Items, web.FileRow{Revision: h.Layout().Words().Revision(c.Commit)})
-			continue
-		}
-		savedAs, _ := page.FileOfPath(c.Path)
-		v, err := h.Pages.FileRevision(savedAs, c.Hash)
-		if err != nil {
-			return err
-		}
-		row := h.fileRow(v, savedAs, false)
-		row.EraseURL = screens.EraseURL(h.Guard.Identify(r), savedAs.Shown(), c.Hash.String())
-		row.Current = slices.Contains(f.Heads, c.Hash)
-		show.Items = append(show.Items, row)
-	}
-	if next != "" {
-		show.NextURL = address + "&cursor=" + next
-	} else if !byName && history.FollowsOthers(revisions, name.Path()) {
-		show.OthersURL = address + "&name"
-	}
-	remarks, err := h.readersNotices(name)
-	if err != nil {
-		return err
-	}
-	unsearched, err := h.searchNotices(f)
-	if err != nil {
-		return err
-	}
-	remarks = append(remarks, unsearched...)
-	if claim, isClaimed := h.ClaimOn(name.Shown()); isClaimed {
-		remarks = append(remarks, web.Notice{Text: media.DescribeClaim(h.Lang, claim)})
-	}
-	remarks = append(remarks, screens.ErasedAgain(h.Lang, r)...)
-	if r.URL.Query().Has("redirects") {
-		remarks = append(remarks, h.redirectNotices(name)...)
-	}
-	show.Remarks = remarks
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.File(show))
-}
-
-// missingFile offers to upload a file; the status is 404 all the same.
+// missingFile offers to upload a file, or to restore it; the status is 404 all the same.
 func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.File) error {
 	if server.WantsFileProblem(r) {
 		return page.ErrNoFile
@@ -185,7 +97,10 @@ func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.Fi
 	}
 	show.Chrome.Title, show.Missing = f.Name.Title(), string(f.Name)
 	if len(f.Heads) > h.Pages.Erasures().Now().Count(f.Heads) {
-		show.HistoryURL = fileURL(f.Name) + "?history"
+		show.HistoryURL = versionsURL(f.Name)
+	}
+	if show.Deleted, err = h.findDeleted(f.Name, ""); err != nil {
+		return err
 	}
 	if show.OutOfSight, err = h.Pages.FileOutOfSight(f); err != nil {
 		return err
@@ -261,14 +176,15 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	if err != nil {
 		return err
 	}
-	if name, err = uploadName(name, fields, part.FileName()); err != nil {
+	fixed := name
+	if name, err = uploadName(fixed, fields, part.FileName()); err != nil {
 		return err
 	}
 	if err := h.receiver().Check(r.ContentLength - maxField); err != nil { // the other fields take some of that
 		return err
 	}
-	if h.needsConsent(name, fields) {
-		return h.askAboutReaders(w, r, name, fields, part)
+	if question := cmp.Or(h.readersQuestion(name, fields), h.kindQuestion(fixed, fields, part.FileName())); question != "" {
+		return h.askInstead(w, r, name, fields, part, question)
 	}
 	e, err := fileEdit(name, fields.Get, fields["base"])
 	if err != nil {
@@ -284,7 +200,7 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	if err != nil {
 		return err
 	}
-	next := fileURL(e.Name) + "?history"
+	next := versionsURL(e.Name)
 	if saved.Created && !h.Catalog.Redirects(e.Name.Shown()).IsZero() {
 		next += "&redirects"
 	}
@@ -320,21 +236,34 @@ func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.F
 	if form.Get("action") == "check" {
 		return h.checkForm(w, r, name, form)
 	}
-	if name != "" && form.Get("action") == "move" {
+	switch action := form.Get("action"); {
+	case name != "" && action == "move":
 		return h.moveFile(w, r, name, form)
+	case name != "" && action == "restore":
+		return inPlainWords(h.restoreFile(w, r, name, form))
+	case name != "" && action == "delete":
+		if _, err := h.removeFile(w, r, name, form); err != nil {
+			return inPlainWords(err)
+		}
+		http.Redirect(w, r, versionsURL(name), http.StatusSeeOther)
+		return nil
 	}
-	if name == "" || form.Get("action") != "delete" {
-		return api.BadRequest("form", "send a file as multipart/form-data, or action=delete to the address of one")
-	}
-	if _, err := h.removeFile(w, r, name, form); err != nil {
-		return err
-	}
-	http.Redirect(w, r, fileURL(name)+"?history", http.StatusSeeOther)
-	return nil
+	return api.BadRequest("form", "send a file as multipart/form-data, or action=delete to the address of one")
 }
 
-// authorize returns the handler for the sender of a form.
+// inPlainWords rewords the refusal of an outdated base, whose advice is for programs. Other errors stay.
+func inPlainWords(err error) error {
+	if _, isOutdated := errors.AsType[*page.FileConflictError](err); isOutdated {
+		return api.Refuse(http.StatusConflict, "conflict", "look at its versions, and choose again", "somebody has changed the file meanwhile")
+	}
+	return err
+}
+
+// authorize returns the handler for the sender of a form. A form without an author gets the name that the browser keeps.
 func (h *Handler) authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
+	if !form.Has("author") {
+		form.Set("author", layout.TypedName(r))
+	}
 	view, err := h.Authorize(w, r, form)
 	return &Handler{view}, err
 }

@@ -28,9 +28,13 @@ func (h *Handler) isWider(name page.FileName, from string) bool {
 	return from != "" && mayKnow && h.Readers.Widens(from, name.Shown())
 }
 
-// needsConsent reports whether a form with some fields would give name wider readers, and has not confirmed that.
-func (h *Handler) needsConsent(name page.FileName, fields url.Values) bool {
-	return h.isWider(name, fields.Get("page")) && fields.Get("confirm") != string(name)
+// readersQuestion returns what to ask if a form with some fields would give name wider readers, and has not confirmed that.
+// Otherwise it returns "".
+func (h *Handler) readersQuestion(name page.FileName, fields url.Values) string {
+	if !h.isWider(name, fields.Get("page")) || fields.Get("confirm") == string(name) {
+		return ""
+	}
+	return h.Lang.T("Not uploaded yet. Change the name or tick the box, then choose the file again.")
 }
 
 // uploadScreen returns the form for a name. from is the page whose link has led to it, or "".
@@ -54,15 +58,15 @@ func (h *Handler) redirectNotices(name page.FileName) []web.Notice {
 	return screens.RedirectNotices(h.Lang, h.Catalog.Redirects(name.Shown()))
 }
 
-// askAboutReaders shows the form again, in place of saving its file.
-func (h *Handler) askAboutReaders(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, file io.Reader) error {
+// askInstead shows the form again with a question, in place of saving its file.
+func (h *Handler) askInstead(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, file io.Reader, question string) error {
 	in := h.HoldBody(w, r, io.LimitReader(file, h.receiver().Most()))
 	_, err := io.Copy(io.Discard, &fileBody{in}) // a browser shows no response before it has sent everything
 	in.Release()
 	if err != nil {
 		return err
 	}
-	return h.askAgain(w, r, name, fields, h.Lang.T("Not uploaded yet. Change the name or tick the box, then choose the file again."))
+	return h.askAgain(w, r, name, fields, question)
 }
 
 // askAgain shows the form that had some fields, with the reason why its file was not saved.
@@ -74,6 +78,7 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, name page.Fil
 	if fields.Has("base") { // it replaces a file
 		show.Form.Action, show.Form.Fixed, show.Form.Base = fileURL(name), true, strings.Join(fields["base"], " ")
 	}
+	show.OtherKind = fields.Get(kindField)
 	show.Remarks = append(show.Remarks, web.Notice{Class: "bad", Text: text})
 	return screens.Respond(w, r, http.StatusConflict, h.Web, show)
 }

@@ -60,7 +60,7 @@ func collect(ctx context.Context, wiki *server.View, top page.Name) (*contents, 
 			return nil, err
 		}
 	}
-	if len(c.pages) == 0 && top != "" {
+	if len(c.pages) == 0 && top != "" && wiki.Catalog.CountFiles(string(top)) == 0 {
 		return nil, page.ErrNoPage
 	}
 	for _, p := range c.pages {
@@ -68,7 +68,7 @@ func collect(ctx context.Context, wiki *server.View, top page.Name) (*contents, 
 			return nil, err
 		}
 	}
-	if top == "" {
+	if top == "" || len(c.pages) == 0 {
 		if err := c.requireAllFiles(); err != nil {
 			return nil, err
 		}
@@ -86,7 +86,8 @@ func collect(ctx context.Context, wiki *server.View, top page.Name) (*contents, 
 	return c, nil
 }
 
-// requireAllFiles treats unused files like linked ones, so that the zip of a whole wiki never lacks them unasked.
+// requireAllFiles treats unused files like linked ones, so that the zip of a whole wiki, or of a folder without pages, never
+// lacks them unasked.
 func (c *contents) requireAllFiles() error {
 	unused, err := c.unlinkedFiles()
 	for _, f := range unused {

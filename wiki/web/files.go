@@ -8,10 +8,42 @@ type FileRow struct {
 	Size     string // size for people; empty if the revision deletes the file
 	Missing  string // size of the chunks that this node lacks, or empty
 	Conflict bool
-	Preview  bool // an image that is small enough to be shown in the list
+	Icon     string // an SVG path
+	Preview  bool   // an image that is small enough to be shown in the list
 	// Thumbnail is whether an image has a small one.
 	Thumbnail bool
 	EraseURL  string // empty unless the reader may erase
+	Restores  bool   // the reader may bring it back
+}
+
+// FolderFiles is one part of the list of a folder's files.
+type FolderFiles struct {
+	Prefix     string // the folder with its slash; empty at the top
+	Folders    []Subfolder
+	Items      []FolderFile
+	NextURL    string
+	DeletedURL string
+	UploadURL  string // empty unless the reader may upload there
+}
+
+// Subfolder is a folder among the files of another.
+type Subfolder struct {
+	Link
+	Files int // below it
+}
+
+// FolderFile is a file in the list of its folder.
+type FolderFile struct {
+	FileRow
+	Title string // the last part of its name
+	Claim string // who has it open, or empty
+}
+
+// FileChoice is one of the versions of a file in conflict.
+type FileChoice struct {
+	FileRow
+	Shown     bool  // readers get this one
+	RenamedTo *Link // if it renames the file
 }
 
 // FileForm is the form for an upload.
@@ -31,10 +63,10 @@ type Files struct {
 	Items      []FileRow
 	Prefix     string
 	Query      string // what the names contain
+	FolderURL  string // shows the folder of the prefix
+	DeletedURL string // lists its deleted files
 	NextURL    string
 	Form       FileForm
-	Missing    string // the requested file, if it is missing; then no list is shown
-	HistoryURL string // history of the file, if it was deleted
 }
 
 // File describes one file.
@@ -46,7 +78,8 @@ type File struct {
 	Live      bool
 	Renamed   bool // the name leads to another
 	Image     bool
-	Versions  int // number of different versions in a conflict; otherwise 0
+	Deleted   bool         // and can be restored
+	Choices   []FileChoice // in a conflict
 	Items     []FileRow
 	NextURL   string
 	OthersURL string // lists the earlier files of this name too, if there are any

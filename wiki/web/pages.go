@@ -32,6 +32,7 @@ type Page struct {
 // Missing is the answer where no page is.
 type Missing struct {
 	*Chrome
+	Files      *Link      // to those below its name, if there are any
 	Notices    []Notice   // they lead to the undo of a deleted folder
 	Moved      []ListItem // where the page went, if that is several places
 	Deleted    *Revision  // nil: the page never existed
@@ -46,14 +47,18 @@ type Missing struct {
 // Folder lists the pages of a folder, or all of them.
 type Folder struct {
 	*Chrome
-	IsSaved bool   // it has more than the pages that come with the program
-	Folder  string // its name; empty for all pages
-	Total   int
-	Links   []Link // to other lists
-	Letters []Link
-	ByHand  bool // the reader may undo the order that editors have given to it
-	Items   []FolderItem
-	NextURL string
+	IsSaved    bool   // it has more than the pages that come with the program
+	Folder     string // its name; empty for all pages
+	IsPage     bool   // a page has its name
+	Notices    []Notice
+	Total      int
+	TotalFiles int
+	Files      FolderFiles
+	Links      []Link // to other lists
+	Letters    []Link
+	ByHand     bool // the reader may undo the order that editors have given to it
+	Items      []FolderItem
+	NextURL    string
 }
 
 // FolderItem is a page or a folder in a folder.

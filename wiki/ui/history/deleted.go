@@ -14,11 +14,14 @@ import (
 )
 
 // Deleted serves GET /-/deleted: the deleted pages under their last titles, the newest deletion first. If some were
-// deleted with a whole folder, one notice for each folder offers to restore it.
+// deleted with a whole folder, one notice for each folder offers to restore it. With ?files, it lists files.
 func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
+	}
+	if r.URL.Query().Has("files") {
+		return h.deletedFiles(w, r, before)
 	}
 	pages, before, err := h.Wiki.Pages.NewestDeleted(before, PageLength)
 	if err != nil {
@@ -26,17 +29,13 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	}
 	show := &web.Recent{Chrome: h.Layout.Chrome(r, h.Lang.T("Deleted pages"))}
 	var notices []web.Notice
-	offered := map[page.Name]bool{}
+	offers := folderOffers{}
 	for _, p := range pages {
 		c, _, err := h.Wiki.Pages.Revision(p.Name, p.Heads[0].Hash)
 		if err != nil {
 			return err
 		}
-		if folder := subtree.DeletedBy(c, p.Name); !offered[folder] {
-			offer := h.Notices.AboutDeletedFolder(p.Name, c)
-			offered[folder] = len(offer) > 0
-			notices = append(notices, offer...)
-		}
+		notices = append(notices, offers.once(h.Notices, p.Name, c)...)
 		rev := h.Words.Revision(c)
 		rev.Page = layout.WithFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
 		rev.Locked = h.Layout.IsLocked(string(p.Name))
@@ -48,6 +47,20 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	}
 	show.Notices = notices
 	return h.Layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
+}
+
+// folderOffers has the deleted folders that a list has offered to restore.
+type folderOffers map[page.Name]bool
+
+// once returns the offer to restore the folder with which a commit has deleted name, unless it was made already.
+func (offered folderOffers) once(notices layout.Notices, name page.Name, deletion *storage.Commit) []web.Notice {
+	folder := subtree.DeletedBy(deletion, name)
+	if offered[folder] {
+		return nil
+	}
+	offer := notices.AboutDeletedFolder(name, deletion)
+	offered[folder] = len(offer) > 0
+	return offer
 }
 
 // titleBytes is how much of a deleted page is searched for its title.

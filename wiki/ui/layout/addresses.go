@@ -36,6 +36,9 @@ func FolderURL(folder string) string {
 	return "/-/pages?in=" + strings.TrimPrefix(markdown.URL(folder), "/")
 }
 
+// FilesURL returns the address of the files on the screen of folder.
+func FilesURL(folder string) string { return FolderURL(folder) + "#ui:files" }
+
 // CreateURL returns the address of the editor that creates a page with exactly this name. If an earlier page of the
 // name was renamed or deleted, the address has "&new", which keeps the editor from following a rename.
 func (l Layout) CreateURL(name page.Name) string {

@@ -14,9 +14,10 @@ import (
 )
 
 const (
-	folderLength = 1000 // entries on a page of a folder
-	listLength   = 100  // entries on a page of other lists
-	minLetters   = 60   // the fewest entries for which a folder gets an index of letters
+	folderLength      = 1000 // entries on a page of a folder
+	folderFilesLength = 500  // files and subfolders on a page of a folder
+	listLength        = 100  // entries on a page of other lists
+	minLetters        = 60   // the fewest entries for which a folder gets an index of letters
 )
 
 // Handler serves the lists of pages and the search to one reader.
@@ -40,6 +41,10 @@ func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notic
 	if remotepage.AwaitCatalog(h.Wiki, w, r) {
 		return nil
 	}
+	return h.incomplete()
+}
+
+func (h *Handler) incomplete() []web.Notice {
 	return []web.Notice{{Class: "warn", Text: h.Lang.T("This list may be incomplete: the node is still reading the pages.")}}
 }
 

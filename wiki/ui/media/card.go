@@ -24,7 +24,8 @@ const maxEnding = 8
 // player for audio or video. All of it may stand within a sentence. The page's script lets the card of a PDF unfold.
 func (w *writer) card(link html.Token) (before, after string) {
 	address := get(link, "href")
-	v := w.fileAt(address)
+	f := w.lookUp(address)
+	v := f.Shown
 	if v == nil {
 		return "", ""
 	}
@@ -45,10 +46,13 @@ func (w *writer) card(link html.Token) (before, after string) {
 	if claim != "" {
 		facts += " · <strong>" + html.EscapeString(claim) + "</strong>"
 	}
+	if f.Conflict && !w.ForGuest {
+		facts += " · <strong>" + html.EscapeString(w.Lang.T("In conflict")) + "</strong>"
+	}
 	if !w.ForGuest {
 		facts += w.versionsLink(address)
 	}
-	return before + iconOf(kind, v.Path), " <small>" + facts + "</small></span>"
+	return before + iconOf(v.Path), " <small>" + facts + "</small></span>"
 }
 
 // claimText returns who has the file of a name open, or "".

@@ -3,6 +3,8 @@ package media
 import (
 	"path"
 	"strings"
+
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // The outlines of the icons, in a square of 24. They stand in the card, because every first view loads the wiki's sheet
@@ -18,19 +20,23 @@ const (
 	audioIcon   = "M4 9v6h4l5 4V5L8 9zM17 8a6 6 0 0 1 0 8"
 )
 
-// iconOf returns the HTML of the icon for a file of a kind, as kindOf names it.
-func iconOf(kind, name string) string {
-	return `<svg class="i" viewBox="0 0 24 24" aria-hidden="true"><path d="` + outlineOf(kind, name) + `"></path></svg>`
+// iconOf returns the HTML of the icon for a file.
+func iconOf(name string) string {
+	return `<svg class="i" viewBox="0 0 24 24" aria-hidden="true"><path d="` + outlineOf(name) + `"></path></svg>`
 }
 
-func outlineOf(kind, name string) string {
-	switch kind {
+// outlineOf returns the SVG path of the icon for a file.
+func outlineOf(name string) string {
+	ending := strings.ToLower(path.Ext(name))
+	switch kind, _, _ := strings.Cut(server.FileTypes[ending], "/"); kind {
+	case "image":
+		return pictureIcon
 	case "video":
 		return videoIcon
 	case "audio":
 		return audioIcon
 	}
-	switch strings.ToLower(path.Ext(name)) {
+	switch ending {
 	case ".pdf", ".doc", ".docx", ".odt", ".rtf", ".txt", ".epub", ".pages":
 		return textIcon
 	case ".xls", ".xlsx", ".ods", ".csv", ".tsv", ".numbers":

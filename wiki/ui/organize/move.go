@@ -65,11 +65,14 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	if err != nil {
 		return err
 	}
-	below := h.Wiki.Catalog.Count(string(name))
-	if !p.Live && below == 0 || p.Starter && !onlyTitle {
+	below, files := h.Wiki.Catalog.Count(string(name)), h.Wiki.Catalog.CountFiles(string(name))
+	if !p.Live && below+files == 0 || p.Starter && !onlyTitle {
 		return page.ErrNoPage
 	}
 	show := screens.Rename{Chrome: h.Layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
+	if show.IsFolder && below == 0 {
+		show.OnlyFiles = files
+	}
 	show.NameFields, show.KeepsName = h.nameFields(chosen), onlyTitle
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -168,16 +169,16 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.List{
-		Chrome: h.Layout.Chrome(r, h.Lang.T("Conflicts")), Empty: h.Lang.T("No page is in conflict."),
-		Intro: h.Lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
-	}
+	show := &web.List{Chrome: h.Layout.Chrome(r, h.Lang.T("Conflicts")), Empty: h.Lang.T("No page is in conflict."), Intro: h.introTo(pages)}
 	show.Chrome.Active = "conflicts"
 	for _, p := range pages {
-		newest, address := p.Newest(), server.PageURL(p.Name)
+		newest, link := p.Newest(), web.Link{URL: server.PageURL(p.Name), Text: h.Titles.InFolder(p.Name)}
+		if p.File {
+			link = web.Link{URL: link.URL + "?history", Text: strings.TrimPrefix(string(p.Name), page.FilesFolder)}
+		}
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: address, Text: h.Titles.InFolder(p.Name)}, Time: &when,
+			Link: link, Time: &when,
 			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.Words.Author(&storage.Commit{Author: newest.Author})),
 		})
 	}
@@ -194,6 +195,14 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	}
 	show.Notices = h.acceptedNotices(r.URL.Query())
 	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
+}
+
+// introTo says what to do about some pages and files in conflict.
+func (h *Conflicts) introTo(conflicts []*page.Page) string {
+	if slices.ContainsFunc(conflicts, func(p *page.Page) bool { return p.File }) {
+		return h.Lang.T("Several people changed these at the same time. All versions are kept. Open one to choose what stays.")
+	}
+	return h.Lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays.")
 }
 
 // addMergesToCheck adds the section "Merges to check" to the list of conflicts. The section has up to conflictsLength

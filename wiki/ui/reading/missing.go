@@ -30,7 +30,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		http.Redirect(w, r, layout.WithQuery(to[0], "from", string(p.Name)), http.StatusTemporaryRedirect)
 		return nil
 	}
-	isFolder, err := h.isFolder(r.Context(), p.Name)
+	isFolder, err := h.isFolder(r.Context(), p)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	}
 	chrome := h.Layout.PageChrome(r, p.Name, "missing")
 	chrome.Missing = true
-	show := &web.Missing{Chrome: chrome}
+	show := &web.Missing{Chrome: chrome, Files: h.Layout.Menu().FilesLink(string(p.Name))}
 	for _, name := range to {
 		show.Moved = append(show.Moved, h.Titles.PageItem(name))
 	}
@@ -91,19 +91,29 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	return h.Layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
 }
 
-// isFolder reports whether the catalog has pages below a name. It waits a moment for those that only the store has so
-// far, as just after their save or a start.
-func (h *Handler) isFolder(ctx context.Context, name page.Name) (bool, error) {
+// isFolder reports whether the catalog has pages below the name of p, or files if no page was ever there: a deleted page
+// leaves its files behind. It waits a moment for those that only the store has so far, as just after their save or a start.
+func (h *Handler) isFolder(ctx context.Context, p *page.Page) (bool, error) {
+	folder, filesCount := string(p.Name), p.Latest == nil
+	isKnown := func() bool {
+		return h.Wiki.Catalog.Count(folder) > 0 || filesCount && h.Wiki.Catalog.CountFiles(folder) > 0
+	}
 	isCurrent := h.Wiki.Catalog.Reached() >= h.Wiki.Pages.Position()
-	if known := h.Wiki.Catalog.Count(string(name)) > 0; known || isCurrent {
+	if known := isKnown(); known || isCurrent {
 		return known, nil
 	}
-	stored, _, err := h.Wiki.Pages.Pages(string(name)+"/", "", 1)
-	if err != nil || len(stored) == 0 {
+	pages, _, err := h.Wiki.Pages.Pages(folder+"/", "", 1)
+	if err != nil {
 		return false, err
 	}
-	remotepage.AwaitSaves(ctx, h.Wiki)
-	return h.Wiki.Catalog.Count(string(name)) > 0, nil
+	files, _, err := h.Wiki.Pages.FileNames(folder+"/", "", 1)
+	if err != nil {
+		return false, err
+	}
+	if len(pages) > 0 || filesCount && len(files) > 0 {
+		remotepage.AwaitSaves(ctx, h.Wiki)
+	}
+	return isKnown(), nil
 }
 
 // followsLink reports whether the Referer of r is another page of this wiki. People who follow a link to a missing page

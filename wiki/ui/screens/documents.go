@@ -68,6 +68,7 @@ type Rename struct {
 	KeepsName    bool // only the title changes
 	KeepsRule    bool // the question is whether the page stays more open than its new folder
 	KeepsReaders bool // the question is about something else, such as who can edit
+	OnlyFiles    int  // how many files a folder without pages has
 }
 
 func (Rename) templateName() string { return "rename" }

@@ -10,7 +10,8 @@ import (
 type Onward struct {
 	*web.Chrome    // empty, because this is no whole screen
 	Subpages       []web.Branch
-	MoreURL        string // lists all subpages; empty if none is left out
+	MoreURL        string    // lists all subpages; empty if none is left out
+	Files          *web.Link // nil if it has none
 	Previous, Next *web.Link
 }
 

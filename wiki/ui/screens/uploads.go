@@ -11,15 +11,28 @@ import (
 type Upload struct {
 	*web.Chrome
 	Form       web.FileForm
-	Missing    string // the requested file, if it is missing
-	OutOfSight bool   // it was moved to where the reader may not read it
-	HistoryURL string // of that file, if it was deleted
+	Missing    string       // the requested file, if it is missing
+	OutOfSight bool         // it was moved to where the reader may not read it
+	HistoryURL string       // of that file, if it was deleted
+	Deleted    *web.FileRow // a file that was meant, and can be restored
+	OtherKind  string       // a chosen file that does not fit the name
 	Remarks    []web.Notice
 	LinkedFrom string // the page whose link has led here
 	IsWider    bool   // the name has wider readers than that page
 }
 
 func (Upload) templateName() string { return "upload-named" }
+
+// DeletedFiles lists the files that can be restored.
+type DeletedFiles struct {
+	*web.Chrome
+	Folder  *web.Link // nil for the whole wiki
+	Notices []web.Notice
+	Items   []web.FileRow // each has the deletion, and the size of the last version
+	NextURL string
+}
+
+func (DeletedFiles) templateName() string { return "deleted-files" }
 
 // RedirectNotices tells whoever creates a page or file where it takes the place of another one.
 func RedirectNotices(lang i18n.Language, r api.Redirects) (all []web.Notice) {
