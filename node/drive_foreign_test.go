@@ -18,8 +18,8 @@ func (d driveTeam) address() string {
 	return "http://" + d.ann.node.Addr().String() + route.Drive + "/"
 }
 
-// TestLitmus allows two failures. The library has no shared locks, which no file manager or office program asks for. And it
-// accepts XML that binds a prefix to the empty namespace, which no client sends.
+// TestLitmus allows two failures. The library has no shared locks, which no file manager or office program asks for. And
+// encoding/xml accepts XML that binds a prefix to the empty namespace, which no client sends.
 func TestLitmus(t *testing.T) {
 	t.Parallel()
 	d := newDriveTeam(t, Config{})

@@ -77,12 +77,20 @@ func TestEmptyFoldersObeyRules(t *testing.T) {
 	d.ann.must(201, "MKCOL", "HR", "")
 	d.ann.must(201, "MKCOL", "HR/Layoffs", "")
 	d.bob.wantTree()
+	d.annsToken.want(200, "GET", "/HR", "", "Layoffs")
+	d.annsToken.want(200, "GET", "/HR/Layoffs?move", "")
+	d.bobsToken.lacks("/-/pages", "HR")
+	d.bobsToken.want(404, "GET", "/HR/Layoffs", "")
 	for _, path := range []string{"HR/Layoffs", "HR/Missing", "HR", "hr"} {
 		d.bob.must(403, "MKCOL", path, "")
 		d.bob.must(404, "PROPFIND", path, "", "Depth", "0")
 	}
 	d.ann.transfer(201, "MOVE", "HR", "People")
 	d.bob.wantTree()
+
+	d.annsToken.want(303, "POST", "/People/Layoffs", "action=move&to=People/Plans")
+	d.annsToken.want(201, "POST", "move", `{"from": "People/Plans/", "to": "People/Old"}`)
+	d.ann.wantTree("People/", "People/Old/")
 
 	eve := d.operator.addExternal("eve", api.RoleEditor).mount()
 	d.operator.restrict("Partners/Eve", "eve", "eve")

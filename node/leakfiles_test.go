@@ -44,7 +44,10 @@ func (m *leakModel) filesBelow(reader caller, folder string) []string {
 	for _, row := range listedSubfolder.FindAllStringSubmatch(screen, -1) {
 		subfolder := path.Join(folder, html.UnescapeString(row[1]))
 		below := m.filesBelow(reader, subfolder)
-		if len(below) == 0 || row[2] != strconv.Itoa(len(below)) {
+		if len(below) == 0 && reader.mount().describe(subfolder) == nil && reader.token() != "" {
+			m.fail("%s is listed, but its reader has no such folder on the drive", subfolder)
+		}
+		if row[2] != strconv.Itoa(len(below)) {
 			m.fail("%s is said to have %s files, but lists %s", subfolder, row[2], strings.Join(below, ", "))
 		}
 		files = append(files, below...)

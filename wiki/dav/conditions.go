@@ -130,7 +130,7 @@ func parseIf(r *http.Request) ([]conditionList, error) {
 	header = strings.ReplaceAll(header, "</", "<//"+r.Host+"/") // it drops the lists of addresses without a host
 	probe := &http.Request{Method: "MKCOL", Host: r.Host, URL: &url.URL{Path: own}, Header: http.Header{"If": {header}}}
 	noted, response := &listNoter{}, newBufferedResponse()
-	(&webdav.Handler{FileSystem: listing{}, LockSystem: noted}).ServeHTTP(response, probe)
+	(&webdav.Handler{FileSystem: &oneFile{}, LockSystem: noted}).ServeHTTP(response, probe)
 	if response.status == http.StatusBadRequest {
 		return nil, errHeader("If", "is malformed")
 	}

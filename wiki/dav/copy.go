@@ -71,7 +71,7 @@ func (s *session) copyFolder(from *entry, to string, old *entry, isDeep bool) er
 		if listed.isFolder {
 			continue
 		}
-		e, err := s.stat(listed.path) // with its text
+		e, err := s.stat(listed.path) // with its bytes
 		if err == nil && e != nil {
 			err = s.saveCopy(e, pathOf(e), manner{replaces: true, kind: editkind.Duplicate})
 		}

@@ -5,8 +5,8 @@
 //
 //  1. A request needs the token of a user. It reads and writes through that user's [server.View], so the package decides
 //     no rights (routes.go).
-//  2. Package webdav parses the XML and the header If, and writes properties and locks (library.go). The other methods are
-//     served here: the library would close a broken upload like a whole one, and delete the target of a move first.
+//  2. Package webdav serves locks and PROPPATCH, and parses the header If (library.go). The other methods are served here:
+//     the library would close a broken upload like a whole one, delete the target of a move first, and list slowly.
 //  3. Office programs name no base for a save. So the drive remembers what each token has fetched, and what each lock was
 //     taken on (base.go). A save on an outdated base is merged or becomes a conflict, as after a cut between nodes.
 //  4. What lies under a temporary name is held outside the wiki, for its sender (held.go, temporary.go). A file that is moved

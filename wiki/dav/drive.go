@@ -48,6 +48,7 @@ type Drive struct {
 	bases      baseTable
 	forms      *formTable
 	properties deadProperties
+	outlines   outlines
 
 	seed  maphash.Seed
 	turns [64]sync.Mutex // see takeTurn
@@ -61,7 +62,10 @@ func Open(cfg Config) (*Drive, error) {
 	if err := errors.Join(locksErr, heldErr, formsErr); err != nil {
 		return nil, fmt.Errorf("open the drive: %w", err)
 	}
-	return &Drive{cfg: cfg, locks: locks, held: held, bases: baseTable{cfg.Store}, forms: forms, properties: newDeadProperties(), seed: maphash.MakeSeed()}, nil
+	return &Drive{
+		cfg: cfg, locks: locks, held: held, bases: baseTable{cfg.Store}, forms: forms,
+		properties: newDeadProperties(), outlines: newOutlines(cfg.Store), seed: maphash.MakeSeed(),
+	}, nil
 }
 
 // takeTurn lets one goroutine at a time change the held files of a token.

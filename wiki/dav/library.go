@@ -2,17 +2,13 @@ package dav
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/xml"
 	"errors"
 	"io"
 	"io/fs"
 	"maps"
-	"mime"
 	"net/http"
-	"os"
-	"path"
 	"time"
 
 	"golang.org/x/net/webdav"
@@ -20,97 +16,57 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// The library gets a file system and a lock system of its own for each request, which hold only what was read for it. So
-// it can neither reach other files, nor meet an error halfway through a response.
+// The library gets a file system and a lock system of its own for each request, whose rights and conditions have been checked.
+// So it can reach nothing else.
 
 // maxXML is the size of a body with properties or a lock, in bytes.
 const maxXML = 16 << 10
 
-// forLibrary returns a copy of the request whose body is bounded, and has been read.
-func (q *request) forLibrary() (*http.Request, error) {
+func (q *request) readXML() ([]byte, error) {
 	body, err := q.view.ReadBody(q.w, q.r, maxXML)
 	if errors.Is(err, server.ErrBodyTooLarge) {
 		return nil, refuse(http.StatusRequestEntityTooLarge, "too_large", "ask for less at a time", "the XML has more than %d bytes", maxXML)
 	}
+	return body, err
+}
+
+// forLibrary returns a copy of the request whose body is bounded, and has been read.
+func (q *request) forLibrary() (*http.Request, error) {
+	body, err := q.readXML()
 	r := q.r.Clone(q.ctx)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	return r, err
 }
 
-// listing implements [webdav.FileSystem] for some entries, by their clean addresses.
-type listing map[string]*resource
-
-func (l listing) add(address string, r *resource) { l[path.Clean(address)] = r }
-
-func (l listing) find(address string) *resource {
-	if r := l[address]; r != nil {
-		return r
-	}
-	return l[path.Clean(address)]
+// oneFile is a [webdav.FileSystem] with only the file of a request. For a lock or a patch, the
+// library asks whether the file exists, opens it, and closes it. It uses none of the other methods.
+type oneFile struct {
+	webdav.FileSystem
+	exists bool
+	patch  func([]webdav.Proppatch) ([]webdav.Propstat, error)
 }
 
-func (l listing) Stat(_ context.Context, address string) (fs.FileInfo, error) {
-	if r := l.find(address); r != nil {
-		return r, nil
+func (f *oneFile) Stat(context.Context, string) (fs.FileInfo, error) {
+	if !f.exists {
+		return nil, fs.ErrNotExist
 	}
-	return nil, fs.ErrNotExist
+	return nil, nil
 }
 
-// OpenFile pretends to create a file, as the library does for a lock on a free name.
-func (l listing) OpenFile(_ context.Context, address string, flag int, _ fs.FileMode) (webdav.File, error) {
-	if r := l.find(address); r != nil {
-		return r, nil
-	}
-	if flag&os.O_CREATE != 0 {
-		return &resource{}, nil
-	}
-	return nil, fs.ErrNotExist
+func (f *oneFile) OpenFile(context.Context, string, int, fs.FileMode) (webdav.File, error) {
+	return openFile{patch: f.patch}, nil
 }
 
-func (listing) Mkdir(context.Context, string, fs.FileMode) error { return errors.ErrUnsupported }
-func (listing) RemoveAll(context.Context, string) error          { return errors.ErrUnsupported }
-func (listing) Rename(context.Context, string, string) error     { return errors.ErrUnsupported }
-
-// resource is an entry as a [webdav.File] and its [fs.FileInfo]. It has properties, but no content.
-type resource struct {
-	entry      *entry
-	children   []fs.FileInfo
-	properties map[xml.Name]webdav.Property // beyond those of the library
-	patch      func([]webdav.Proppatch) ([]webdav.Propstat, error)
+type openFile struct {
+	webdav.File
+	patch func([]webdav.Proppatch) ([]webdav.Propstat, error)
 }
 
-func (r *resource) Name() string                         { return titleOf(r.entry.path) }
-func (r *resource) Size() int64                          { return r.entry.size }
-func (r *resource) ModTime() time.Time                   { return r.entry.modified }
-func (r *resource) IsDir() bool                          { return r.entry.isFolder }
-func (r *resource) Sys() any                             { return nil }
-func (r *resource) ETag(context.Context) (string, error) { return r.entry.etag, nil }
-func (r *resource) Stat() (fs.FileInfo, error)           { return r, nil }
-func (r *resource) Readdir(int) ([]fs.FileInfo, error)   { return r.children, nil }
-func (r *resource) Close() error                         { return nil }
-func (r *resource) Read([]byte) (int, error)             { return 0, errors.ErrUnsupported }
-func (r *resource) Write([]byte) (int, error)            { return 0, errors.ErrUnsupported }
-func (r *resource) Seek(int64, int) (int64, error)       { return 0, errors.ErrUnsupported }
+func (openFile) Close() error                                     { return nil }
+func (openFile) DeadProps() (map[xml.Name]webdav.Property, error) { return nil, nil }
 
-func (r *resource) Mode() fs.FileMode {
-	if r.entry.isFolder {
-		return fs.ModeDir
-	}
-	return 0
-}
-
-// ContentType goes by the ending alone. The library would read the file, and so fetch it at a small node.
-func (r *resource) ContentType(context.Context) (string, error) {
-	if isPage(r.entry.path) {
-		return "text/markdown", nil
-	}
-	return cmp.Or(mime.TypeByExtension(path.Ext(r.entry.path)), "application/octet-stream"), nil
-}
-
-func (r *resource) DeadProps() (map[xml.Name]webdav.Property, error) { return r.properties, nil }
-
-func (r *resource) Patch(patches []webdav.Proppatch) ([]webdav.Propstat, error) {
-	return r.patch(patches)
+func (f openFile) Patch(patches []webdav.Proppatch) ([]webdav.Propstat, error) {
+	return f.patch(patches)
 }
 
 // noLocks is a [webdav.LockSystem] that lets everything pass. The locks of a request are checked before the library gets it.

@@ -82,7 +82,7 @@ func (s *session) unusedShares(folder string) (names []string) {
 	return names
 }
 
-// list returns what lies directly in a folder, sorted by path. The entries lack the texts of pages.
+// list returns what lies directly in a folder, sorted by path. The entries may lack their bytes.
 func (s *session) list(folder string) ([]*entry, error) {
 	byPath := map[string]*entry{}
 	subfolders, err := s.listStored(folder, byPath)
@@ -140,6 +140,10 @@ func (s *session) listStored(folder string, byPath map[string]*entry) (subfolder
 		}
 		if subfolder != "" {
 			subfolders = append(subfolders, subfolder)
+			return true
+		}
+		if e := s.drive.outlines.entryAt(p); e != nil {
+			byPath[e.path] = e
 			return true
 		}
 		var found []*entry

@@ -2,7 +2,6 @@ package dav
 
 import (
 	"cmp"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"html"
@@ -45,12 +44,7 @@ func (q *request) lock() error {
 	}
 	r.URL.Path = escapeAddress(q.r.URL.Path) // the library would write it unescaped
 	r.Header.Set("Timeout", "Second-"+strconv.Itoa(lockSeconds(r.Header.Get("Timeout"))))
-	system := &lockSystem{session: q.session, path: q.path, entry: e}
-	files := listing{}
-	if e != nil {
-		files.add(r.URL.Path, &resource{entry: e})
-	}
-	return system.serve(q.w, r, files)
+	return (&lockSystem{session: q.session, path: q.path, entry: e}).serve(q.w, r)
 }
 
 // lockSeconds returns how long a lock lasts whose client has sent a header Timeout.
@@ -68,7 +62,7 @@ func (q *request) unlock() error {
 	if err != nil {
 		return err
 	}
-	return (&lockSystem{session: q.session, path: q.path}).serve(q.w, r, listing{})
+	return (&lockSystem{session: q.session, path: q.path}).serve(q.w, r)
 }
 
 // lockSystem implements [webdav.LockSystem] for one request.
@@ -81,9 +75,9 @@ type lockSystem struct {
 }
 
 // serve lets the library respond, unless a lock is refused.
-func (ls *lockSystem) serve(w http.ResponseWriter, r *http.Request, files listing) error {
+func (ls *lockSystem) serve(w http.ResponseWriter, r *http.Request) error {
 	response := newBufferedResponse()
-	(&webdav.Handler{FileSystem: files, LockSystem: ls}).ServeHTTP(response, r)
+	(&webdav.Handler{FileSystem: &oneFile{exists: ls.entry != nil}, LockSystem: ls}).ServeHTTP(response, r)
 	if ls.refusal != nil {
 		return ls.refusal
 	}
@@ -188,10 +182,9 @@ func (ls *lockSystem) Unlock(_ time.Time, token string) error {
 	return ls.refusal
 }
 
-// lockDiscovery returns the property that tells who has an entry open. Only its own client gets the token of a lock, and
+// activeLock returns the XML that tells who has an entry open, or "". Only its own client gets the token of a lock, and
 // an external user learns no colleague's name.
-func (s *session) lockDiscovery(e *entry, claims map[string]api.Claim) (p webdav.Property, isLocked bool) {
-	p.XMLName = xml.Name{Space: "DAV:", Local: "lockdiscovery"}
+func (s *session) activeLock(e *entry, claims map[string]api.Claim) string {
 	var l lock
 	if locks := s.drive.locks.covering(s.sender().Token, e.path); len(locks) > 0 {
 		l = locks[0]
@@ -199,7 +192,7 @@ func (s *session) lockDiscovery(e *entry, claims map[string]api.Claim) (p webdav
 		holder := cmp.Or(claim.Holder, "somebody") + ", in " + claim.Node
 		l = lock{Path: e.path, Holder: holder, Expires: time.Now().Add(maxLockTime)}
 	} else {
-		return p, false
+		return ""
 	}
 	switch {
 	case l.By.Token == s.sender().Token:
@@ -212,9 +205,8 @@ func (s *session) lockDiscovery(e *entry, claims map[string]api.Claim) (p webdav
 	if l.IsDeep {
 		depth = "infinity"
 	}
-	p.InnerXML = fmt.Appendf(nil, `<D:activelock><D:locktype><D:write/></D:locktype><D:lockscope><D:exclusive/></D:lockscope>`+
+	return fmt.Sprintf(`<D:activelock><D:locktype><D:write/></D:locktype><D:lockscope><D:exclusive/></D:lockscope>`+
 		`<D:depth>%s</D:depth><D:owner>%s</D:owner><D:timeout>Second-%d</D:timeout><D:locktoken><D:href>%s</D:href></D:locktoken>`+
 		`<D:lockroot><D:href>%s</D:href></D:lockroot></D:activelock>`,
 		depth, l.Owner, int(time.Until(l.Expires).Seconds())+1, cmp.Or(l.Token, "urn:uuid:"+uuid.Nil().String()), html.EscapeString(escapeAddress(addressOf(l.Path))))
-	return p, true
 }

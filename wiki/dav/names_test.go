@@ -1,13 +1,19 @@
 package dav
 
 import (
+	"bufio"
+	"bytes"
+	"encoding/xml"
+	"errors"
 	"net/http"
 	"reflect"
 	"testing"
 
 	"golang.org/x/net/webdav"
 
+	"github.com/erwik/erwik/storage/statetable"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // FuzzParsePath checks that each path is one that the wiki takes, and that its address leads to it again.
@@ -45,4 +51,23 @@ func TestParseIf(t *testing.T) {
 			t.Errorf("%s: got %v and %v, want %v", header, got, err, want)
 		}
 	}
+}
+
+// FuzzMultistatus checks that no name of a property makes the response ill-formed.
+func FuzzMultistatus(f *testing.F) {
+	f.Add(`<propfind xmlns="DAV:"><prop><getetag/><x:y xmlns:x='a"&amp;b'/><z xmlns=""/></prop></propfind>`, "a&b<.txt")
+	f.Add(`<D:propfind xmlns:D="DAV:"><D:propname/></D:propfind>`, "计划.md")
+	f.Fuzz(func(t *testing.T, body, path string) {
+		wanted, err := parsePropfind([]byte(body))
+		if err != nil {
+			return
+		}
+		var out bytes.Buffer
+		drive := &Drive{properties: newDeadProperties(), locks: &lockTable{stored: &statetable.Table[lock]{}}}
+		m := multistatus{Writer: bufio.NewWriter(&out), session: &session{drive: drive, view: &server.View{}}, wanted: wanted}
+		m.response("/"+path, &entry{path: path})
+		if err := errors.Join(m.Flush(), xml.Unmarshal(out.Bytes(), &struct{}{})); err != nil {
+			t.Errorf("got %v, want well-formed XML: %s", err, &out)
+		}
+	})
 }

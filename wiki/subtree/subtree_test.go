@@ -130,7 +130,11 @@ func TestRestoreUndoesOnlyItsDeletion(t *testing.T) {
 	g := newGarden(t)
 	must(g.Wiki.Pages.Save(t.Context(), page.Edit{Name: "Garden/Beds/North", Delete: true, Mode: page.OnTop, Author: "ann"}))
 	first := g.delete(g.plan())
-	if got := must(g.First(must(g.LastDeletion()).Hash)); got != first {
+	last, folder, err := g.LastDeletion()
+	if err != nil || folder != g.Name {
+		t.Fatalf("got the deletion of %q and %v, want that of %q", folder, err, g.Name)
+	}
+	if got := must(g.First(last.Hash)); got != first {
 		t.Errorf("the last deletion begins with %s, want %s", got, first)
 	}
 	g.put("Garden/Beds", "a new page of that name")

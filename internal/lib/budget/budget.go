@@ -26,6 +26,7 @@ const (
 	PassingFiles   = 32 * mib // chunks that readers want, and the disk has no room for
 	SentPages      = 16 * mib // that a client of WebDAV has just saved, as it has sent them
 	DeadProperties = 4 * mib  // that those clients have set
+	FileOutlines   = 4 * mib  // the sizes and dates that they have listed
 	CachedValues   = 64 * mib // of buckets
 
 	// rest is for what has no limit of its own: stacks, the catalog, records.
@@ -33,7 +34,7 @@ const (
 
 	node = RequestBodies + Responses + RenderedPages + WholeViews + MergedPages + Menus + GitObjects + GitDeltas +
 		DatabaseBlocks + Heads + WaitingCommits + InlineCommits + PulledCommits + SentCommits +
-		FilePieces + PassingFiles + SentPages + DeadProperties + CachedValues + PageNames + rest
+		FilePieces + PassingFiles + SentPages + DeadProperties + FileOutlines + CachedValues + PageNames + rest
 )
 
 // The further budgets of a node that runs a broker.

@@ -26,14 +26,25 @@ import (
 // filesCursor is the key in the query for the last entry of the previous part. A subfolder has a slash at its end.
 const filesCursor = "files"
 
-// fileChildren returns all files directly in a folder, and its subfolders.
-func (h *Handler) fileChildren(folder string) []catalog.FileChild {
-	return h.Wiki.Catalog.FileChildren(folder)
+// fileChildren returns all files directly in a folder, its subfolders with files, and those that last without anything.
+func (h *Handler) fileChildren(folder string) ([]catalog.FileChild, error) {
+	children := h.Wiki.Catalog.FileChildren(folder)
+	kept, err := h.Wiki.Readers.Folders().Children(folder)
+	for _, title := range kept {
+		if name := path.Join(folder, title); h.Wiki.Catalog.CountFiles(name)+h.Wiki.Catalog.Count(name) == 0 {
+			children = append(children, catalog.FileChild{Name: title, IsFolder: true})
+		}
+	}
+	return children, err
 }
 
 // folderFiles returns up to folderFilesLength entries of a folder, after the cursor in r: first subfolders, then files.
 func (h *Handler) folderFiles(r *http.Request, folder string) (show web.FolderFiles, err error) {
-	children := sortedAfter(h.fileChildren(folder), r.URL.Query().Get(filesCursor))
+	children, err := h.fileChildren(folder)
+	if err != nil {
+		return show, err
+	}
+	children = sortedAfter(children, r.URL.Query().Get(filesCursor))
 	if len(children) > folderFilesLength {
 		children = children[:folderFilesLength]
 		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, filesCursor: {fileCursor(children[folderFilesLength-1])}}.Encode()

@@ -68,7 +68,11 @@ func (h *Handler) describeFolder(r *http.Request, show *web.Folder) error {
 	show.Links = []web.Link{{URL: history.RecentURL(show.Folder), Text: h.Lang.T("Recent changes")}}
 	show.Chrome.Missing, show.Chrome.NoIndex = true, false
 	show.IsPage = h.Wiki.Pages.IsLive(name)
-	show.IsSaved = h.Wiki.Pages.HoldsBelow(name) || h.Wiki.Pages.Holds(name)
+	isKept, err := h.Wiki.Readers.Folders().Has(show.Folder)
+	if err != nil {
+		return err
+	}
+	show.IsSaved = isKept || h.Wiki.Pages.HoldsBelow(name) || h.Wiki.Pages.Holds(name)
 	notices, err := h.Notices.AboutLastDeletion(name)
 	if err != nil {
 		return err

@@ -66,7 +66,11 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 		return err
 	}
 	below, files := h.Wiki.Catalog.Count(string(name)), h.Wiki.Catalog.CountFiles(string(name))
-	if !p.Live && below+files == 0 || p.Starter && !onlyTitle {
+	isKept, err := h.Wiki.Readers.Folders().Has(string(name))
+	if err != nil {
+		return err
+	}
+	if !p.Live && below+files == 0 && !isKept || p.Starter && !onlyTitle {
 		return page.ErrNoPage
 	}
 	show := screens.Rename{Chrome: h.Layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}

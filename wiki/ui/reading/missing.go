@@ -91,10 +91,13 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	return h.Layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
 }
 
-// isFolder reports whether the catalog has pages below the name of p, or files if no page was ever there: a deleted page
-// leaves its files behind. It waits a moment for those that only the store has so far, as just after their save or a start.
+// isFolder reports whether the catalog has pages below the name of p, or files or empty folders if no page was ever
+// there: a deleted page leaves them behind. It waits a moment for those that only the store has so far, as just after their save or a start.
 func (h *Handler) isFolder(ctx context.Context, p *page.Page) (bool, error) {
 	folder, filesCount := string(p.Name), p.Latest == nil
+	if isKept, err := h.Wiki.Readers.Folders().Has(folder); isKept && filesCount || err != nil {
+		return isKept, err
+	}
 	isKnown := func() bool {
 		return h.Wiki.Catalog.Count(folder) > 0 || filesCount && h.Wiki.Catalog.CountFiles(folder) > 0
 	}
