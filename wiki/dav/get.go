@@ -45,6 +45,21 @@ func (q *request) get() error {
 	header.Set("Content-Disposition", "attachment")
 	header.Set("Etag", e.etag)
 	header.Set("Last-Modified", e.modified.UTC().Format(http.TimeFormat))
-	http.ServeContent(q.w, q.r, "", time.Time{}, bytesOf)
+	http.ServeContent(largeWrites{q.w}, q.r, "", time.Time{}, bytesOf)
 	return nil
+}
+
+// maxWrite is how many bytes of a file are written to the connection at once.
+const maxWrite = 64 << 10
+
+// largeWrites copies a file with fewer system calls than package http does.
+type largeWrites struct{ http.ResponseWriter }
+
+// ReadFrom implements io.ReaderFrom.
+func (w largeWrites) ReadFrom(from io.Reader) (int64, error) {
+	size := int64(maxWrite)
+	if limited, isLimited := from.(*io.LimitedReader); isLimited {
+		size = max(min(size, limited.N), 1)
+	}
+	return io.CopyBuffer(struct{ io.Writer }{w.ResponseWriter}, from, make([]byte, size))
 }

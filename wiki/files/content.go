@@ -30,7 +30,7 @@ const (
 )
 
 // fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReaderAt for one caller at a
-// time, and has at most one chunk in memory.
+// time, and has at most two chunks open.
 type fileContent struct {
 	ctx   context.Context
 	h     *server.View
@@ -43,6 +43,7 @@ type fileContent struct {
 	index     int               // of the open chunk
 	chunk     *io.SectionReader // its bytes
 	stored    *storage.Chunk    // nil if it has passed through
+	next      *nextChunk        // nil unless one is being opened
 	started   bool
 	rechecked bool // the store has looked for lost chunks of the file
 }
@@ -64,6 +65,7 @@ func openContent(h *server.View, w http.ResponseWriter, r *http.Request, v *page
 // Close lets go of the chunk that is open, and of its memory.
 func (c *fileContent) Close() {
 	c.closeChunk()
+	c.next.discard()
 	if c.held != nil {
 		c.held.Release()
 	}
@@ -124,13 +126,20 @@ func (c *fileContent) open(index int) error {
 		return fmt.Errorf("%w: chunk %d of file %.100q has %d bytes, not %d", storage.ErrCorrupt, index, c.v.Path, size, m.Size)
 	}
 	c.started, c.index = true, index
+	if c.next == nil && c.v.Missing == 0 && int64(index+1)*storage.MaxChunk <= c.until {
+		c.next = openNextChunk(c.h.Store, c.v.Manifest.Chunks[index+1])
+	}
 	return nil
 }
 
 func (c *fileContent) openStored(id storage.ChunkID) error {
-	stored, err := c.h.Store.OpenChunk(id)
-	if err != nil {
-		return err
+	stored := c.next.take(id)
+	c.next = nil
+	if stored == nil {
+		var err error
+		if stored, err = c.h.Store.OpenChunk(id); err != nil {
+			return err
+		}
 	}
 	c.stored, c.chunk = stored, io.NewSectionReader(stored, 0, stored.Size)
 	return nil
