@@ -185,10 +185,11 @@ type callKey struct{}
 
 type call struct {
 	service string
-	inside  bool  // the caller may use all services
-	shared  bool  // the service shares the origin of the wiki
-	depth   int   // how many calls of guests wait for this one
-	reached *bool // set when an instance may have got the call; may be nil
+	inside  bool   // the caller may use all services
+	shared  bool   // the service shares the origin of the wiki
+	guest   string // the service whose guest calls, if any
+	depth   int    // how many calls of guests wait for this one
+	reached *bool  // set when an instance may have got the call; may be nil
 }
 
 // callPath begins the addresses of all services.

@@ -117,7 +117,7 @@ func (h Hosting) InTransaction(service, id string) bool {
 
 // CallFrom passes on a request of a guest of the service caller. depth counts the calls that wait for it.
 func (h Hosting) CallFrom(w http.ResponseWriter, r *http.Request, caller, service string, depth int) {
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true, depth: depth}))
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true, guest: caller, depth: depth}))
 	r.Host, r.RemoteAddr = service+"."+serviceZone, "" // a guest has no address, least of all a local one
 	dropInnerHeaders(r.Header)
 	r.Header.Del("Connection") // it could name the following headers

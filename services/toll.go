@@ -59,10 +59,7 @@ func (g *gateway) passToll(toll api.Toll, r *http.Request, to call) (response *h
 // termsOf returns what a call costs, and the instances that ask this price. For a deployed service it returns none,
 // because choosing could start one.
 func (g *gateway) termsOf(r *http.Request, to call) (terms api.Call, all []*Status, err error) {
-	terms = api.Call{Service: to.service, Inside: to.inside}
-	if to.depth > 0 {
-		terms.Guest = r.Header.Get(callerHeader)
-	}
+	terms = api.Call{Service: to.service, Inside: to.inside, Guest: to.guest}
 	if deployment, deployed := g.s.reservation(to.service); deployed {
 		if !to.inside && !deployment.External {
 			return terms, nil, errOutside

@@ -16,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/registry"
 )
 
 // repeatable reports whether a request may reach an instance twice.
@@ -29,6 +30,8 @@ func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	if toll := g.toll.Load(); toll != nil {
 		return g.passToll(*toll, r, to)
 	}
+	caller, _ := registry.CallerOf(r, to.guest) // only a toll refuses an invalid token
+	registry.NameCaller(r.Header, caller)
 	all, err := g.choose(r, to)
 	if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package registry
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"mime"
 	"net"
@@ -29,10 +28,6 @@ type Proxy interface {
 	CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error
 }
 
-// Identifier reads the credentials of a request, which the proxy never sees. It returns what adds the caller to the
-// context of the call, or nil.
-type Identifier func(*http.Request, authz.Principal) func(context.Context) context.Context
-
 // Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
 func Gateway(proxy Proxy, identify Identifier) route.Interceptor {
 	return gateway{proxy, identify}.intercept
@@ -47,26 +42,20 @@ type gateway struct {
 // services, reaches those that are not external.
 func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, caller authz.Principal, service, path string) {
 	isInside := caller.Locality >= authz.Inside && caller.Can(authz.Discover)
-	withCaller := g.identify(r, caller)
+	who, badToken := g.identify(r, caller)
 	front.StripCredentials(r)
+	call := func(w http.ResponseWriter, r *http.Request) {
+		g.Call(w, WithCaller(r, who, badToken), service, path, isInside)
+	}
 	if r.Header[api.ReplyToHeader] == nil {
-		g.Call(w, withContext(r, withCaller), service, path, isInside)
+		call(w, r)
 		return
 	}
 	err := front.CheckOrigin(r)
 	if err == nil {
-		err = g.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) {
-			g.Call(w, withContext(r, withCaller), service, path, isInside)
-		})
+		err = g.CallLater(w, r, caller, call)
 	}
 	route.WriteProblem(w, err)
-}
-
-func withContext(r *http.Request, derive func(context.Context) context.Context) *http.Request {
-	if derive == nil {
-		return r
-	}
-	return r.WithContext(derive(r.Context()))
 }
 
 // intercept takes all gRPC calls outside the node's own routes, because their clients could not read a page of the wiki.

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -49,19 +48,6 @@ func (p *Parties) Caller(r *http.Request, principal authz.Principal) (api.Caller
 		return p.Keys.verify(token, time.Now())
 	}
 	return api.Caller{}, principal.Refusal
-}
-
-// Announce makes the headers of a call name its caller, and nobody else.
-func Announce(h http.Header, caller api.Caller) {
-	const length = len(api.CallerHeader)
-	for name := range h { // CGI and its heirs read _ as -
-		if len(name) >= length && strings.EqualFold(strings.ReplaceAll(name[:length], "_", "-"), api.CallerHeader) {
-			delete(h, name)
-		}
-	}
-	if h[api.CallerHeader] = []string{caller.Party.URI()}; caller.Name != "" {
-		h[api.CallerNameHeader] = []string{url.PathEscape(caller.Name)}
-	}
 }
 
 const mintName = "system:mint"

@@ -1,52 +1,26 @@
 package toll
 
 import (
-	"context"
 	"net/http"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/credit"
-	"github.com/erwik/erwik/services/identity"
 	"github.com/erwik/erwik/services/trust"
 	"github.com/erwik/erwik/storage"
 )
 
-// identified is the caller in the context of a request, under the key identifiedKey.
-type (
-	identifiedKey struct{}
-	identified    struct {
-		caller api.Caller
-		err    error
-	}
-)
-
-// Identify names the caller of a request to the gateway, for Admit. It returns nil while the toll is off.
-func (t *Toll) Identify(r *http.Request, p authz.Principal) func(context.Context) context.Context {
-	if !t.on.Load() {
-		return nil
-	}
-	caller, err := t.parties.Caller(r, p)
-	return func(ctx context.Context) context.Context {
-		return context.WithValue(ctx, identifiedKey{}, identified{caller, err})
-	}
-}
-
-func callerOf(r *http.Request, call api.Call) (api.Caller, error) {
-	if call.Guest != "" {
-		return api.Caller{Party: api.ServiceParty.Of(call.Guest)}, nil
-	}
-	if who, ok := r.Context().Value(identifiedKey{}).(identified); ok {
-		return who.caller, who.err
-	}
-	return api.Caller{Party: api.Anonymous}, nil
+// Identify is a [registry.Identifier]. It works while the toll is off, too.
+func (t *Toll) Identify(r *http.Request, p authz.Principal) (api.Caller, error) {
+	return t.parties.Caller(r, p)
 }
 
 // Admit implements [api.Toll].
 func (t *Toll) Admit(r *http.Request, call api.Call) (func(int, time.Duration), error) {
-	caller, err := callerOf(r, call)
+	caller, err := registry.CallerOf(r, call.Guest)
 	visit := trust.Visit{Caller: caller.Party, Remote: r.RemoteAddr, Time: time.Now()}
 	if err == nil && !call.Inside {
 		err = t.scores.Allow(visit, t.ledger.Balance(caller.Party))
@@ -58,7 +32,7 @@ func (t *Toll) Admit(r *http.Request, call api.Call) (func(int, time.Duration), 
 	if err != nil {
 		return nil, err
 	}
-	identity.Announce(r.Header, caller)
+	registry.NameCaller(r.Header, caller)
 	return func(status int, took time.Duration) {
 		if call.Price > 0 {
 			t.ledger.Settle(hold, status != 0 && status < http.StatusBadRequest)

@@ -1,6 +1,6 @@
 // Package toll lets strangers share a mesh: it decides who calls a service, how often they may, and who pays.
-// It is the one package that combines identity, trust, credit and policy. It is off, and runs no goroutine, until
-// credits are enabled or a policy is adopted.
+// It is the one package that combines identity, trust, credit and policy. Until credits are enabled or a policy is
+// adopted, it is off: it only identifies callers, and runs no goroutine.
 package toll
 
 import (

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/services/credit"
@@ -132,7 +133,8 @@ func (n *node) enable(grant int) {
 func (n *node) admit(p authz.Principal, call api.Call) (caller string, settle func(int, time.Duration), err error) {
 	r := httptest.NewRequest("GET", "/", nil)
 	r.Header.Set(api.CallerHeader, "forged")
-	r = r.WithContext(n.Identify(r, p)(r.Context()))
+	who, err := n.Identify(r, p)
+	r = registry.WithCaller(r, who, err)
 	settle, err = n.Admit(r, call)
 	return r.Header.Get(api.CallerHeader), settle, err
 }
@@ -170,7 +172,7 @@ func TestOffUntilCreditsAreEnabled(t *testing.T) {
 	withNode(t, func(t *testing.T, n *node) {
 		n.api.Do("GET", "trust?name=node:near", "").Want(t, credit.ErrOff.Status, credit.ErrOff.Code)
 		pass(time.Minute)
-		if loopsRun() || n.installed.Load() > 0 || n.Identify(nil, authz.Principal{}) != nil {
+		if loopsRun() || n.installed.Load() > 0 || n.on.Load() {
 			t.Error("it is on")
 		}
 		n.stop()
@@ -259,7 +261,7 @@ func TestOpenCallHoldsItsPriceAndChargesOutliveARestart(t *testing.T) {
 		n.charges = facttest.Map{}
 		n.open()
 		n.wantBalances(5, 10)
-		if n.Identify(httptest.NewRequest("GET", "/", nil), authz.Principal{}) == nil {
+		if !n.on.Load() {
 			t.Error("it is off after the restart")
 		}
 	})

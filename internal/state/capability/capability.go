@@ -19,7 +19,7 @@ import (
 
 // The capabilities that serve as switches. Every node has them.
 const (
-	Sharing    = "sharing"     // gateways name callers and charge prices, and nodes follow policies
+	Sharing    = "sharing"     // gateways charge prices, and nodes follow policies
 	LargeFiles = "large-files" // synced folders bring files above 64 MiB
 )
 
