@@ -40,6 +40,7 @@ func (l layer) volumeFlags(ctx context.Context, p *Program) (flags []string, err
 	if err != nil {
 		return nil, err
 	}
+	l.matchOwners(ctx, p, binds)
 	for _, target := range slices.Sorted(maps.Keys(binds)) {
 		flags = append(flags, "--mount=type=bind,"+csvField("source="+binds[target])+","+csvField("target="+target))
 	}
@@ -170,19 +171,27 @@ func (l layer) seedFromImages(ctx context.Context, p *Program, mount string) err
 // copyFromImages returns a copy of the folder target from the first image that has prepared it. If none has, or if
 // that image has a USER of its own, all users may write to what is root's in the copy.
 func (l layer) copyFromImages(ctx context.Context, target string) (copied string, err error) {
-	for _, image := range l.imagesFor(target) {
-		if copied, err = l.copyFromImage(ctx, image, target); err != nil {
-			return "", err
-		}
-		if volume.IsBlank(copied) {
-			continue
-		}
-		if image.StartsAsRoot() { // it may drop that user, and rely on the open mounts of earlier releases
-			return copied, volume.SharePlain(copied)
-		}
-		break
+	copied, image, isPrepared, err := l.preparedCopy(ctx, target)
+	if err != nil {
+		return "", err
+	}
+	if isPrepared && image.StartsAsRoot() { // it may drop that user, and rely on the open mounts of earlier releases
+		return copied, volume.SharePlain(copied)
 	}
 	return copied, volume.ShareRoots(copied)
+}
+
+// preparedCopy returns the first image that has prepared the folder target, with a copy of that, or else a blank folder.
+func (l layer) preparedCopy(ctx context.Context, target string) (copied string, from engine.Image, isPrepared bool, err error) {
+	for _, image := range l.imagesFor(target) {
+		if copied, err = l.copyFromImage(ctx, image, target); err != nil {
+			return "", from, false, err
+		}
+		if !volume.IsBlank(copied) {
+			return copied, image, true, nil
+		}
+	}
+	return copied, from, false, nil
 }
 
 // imagesFor returns each image once. Those come first that declare a VOLUME at, above or below target.
