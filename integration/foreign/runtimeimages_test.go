@@ -94,6 +94,7 @@ func checkServiceWithDatabase(t *testing.T, e *engine, n *harness.Node) {
 	wantStore("1000 700\nstart,start,")
 	n.AwaitOutput("now has its volume on e2", "volume", "move", "shop", "e2")
 	wantStore("1000 700\nstart,start,start,")
+	n.AwaitOutput("its volume has moved here", "ps")
 	n.MustOperate("stop", "shop")
 	harness.NoError(t, harness.Same(e.must("docker", "ps", "--all", "--quiet", "--no-trunc"), foreign))
 }

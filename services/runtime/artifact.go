@@ -74,8 +74,8 @@ type artifactJob struct {
 	Plan   build.Plan
 	Memory int64 // of the service, in bytes; a build gets at least build.LeastMemory
 	Log    io.Writer
-	// Accepted is called when the source is here, before the job waits for its turn.
-	Accepted func()
+	// Queued is called if the job has to wait for another, and Begun when it has its turn.
+	Queued, Begun func()
 }
 
 // Build runs a job, and stores its artifact. Jobs that run a compiler or a command wait for one another.
@@ -85,15 +85,13 @@ func (m *artifactMaker) Build(ctx context.Context, job artifactJob) (artifact bl
 		return "", result, err
 	}
 	defer source.Close()
-	job.Accepted()
 	if job.Plan.Works() {
-		select {
-		case m.building <- struct{}{}:
-			defer func() { <-m.building }()
-		case <-ctx.Done():
-			return "", result, context.Cause(ctx)
+		if err := m.awaitTurn(ctx, job); err != nil {
+			return "", result, err
 		}
+		defer func() { <-m.building }()
 	}
+	job.Begun()
 	store := func(content io.Reader) (err error) {
 		artifact, err = m.blobs.Put(content)
 		return err
@@ -107,6 +105,22 @@ func (m *artifactMaker) Build(ctx context.Context, job artifactJob) (artifact bl
 		return err
 	})
 	return artifact, result, err
+}
+
+// awaitTurn takes the place of the one build.
+func (m *artifactMaker) awaitTurn(ctx context.Context, job artifactJob) error {
+	select {
+	case m.building <- struct{}{}:
+		return nil
+	default:
+		job.Queued()
+	}
+	select {
+	case m.building <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 // Has reports whether a source or an artifact is here. It fetches a missing one from other nodes.

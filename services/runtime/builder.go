@@ -171,7 +171,8 @@ func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error 
 			log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
 		}
 	}
-	job := artifactJob{Source: v.Source, Plan: v.Plan, Memory: v.Spec.memory(), Log: log, Accepted: announce}
+	queued := func() { log.note("waiting for another build on %s", r.cfg.Store.Name()) }
+	job := artifactJob{Source: v.Source, Plan: v.Plan, Memory: v.Spec.memory(), Log: log, Queued: queued, Begun: announce}
 	id, result, err := r.artifacts.Build(ctx, job)
 	v.Artifact, v.Result = cmp.Or(id, v.Artifact), result
 	return err

@@ -139,6 +139,9 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 	if len(s.instances) >= maxInstances || h.leaving {
 		return nil
 	}
+	if v.Spec.Volume && h.arrivals[s.name].binding > 0 {
+		reason = "its volume has moved here"
+	}
 	if s.failure.Version != v.ID {
 		s.crashes, s.retry = 0, time.Time{}
 	} else if time.Since(s.retry) < maxBackoff {
