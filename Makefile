@@ -55,6 +55,8 @@ image: web-libs build .env ## build the container image erwik (Docker); then: do
 package-files: web-libs build # what a package holds besides the binary
 	@mkdir -p bin/package && for shell in bash zsh fish; do bin/erwik completion $$shell >bin/package/$$shell || exit 1; done
 	deploy/notices >bin/package/NOTICES
+deb: package-files ## build the Debian package for this machine, in bin
+	deploy/debian/build bin/erwik "$$(dpkg --print-architecture)" '$(VERSION)' bin
 release: package-files ## build binaries for Linux, macOS and Windows and Debian packages in bin/release, with checksums
 	@deploy/release '$(VERSION)' '$(LDFLAGS)'
 film: build ## make the pictures of the README and the manual again, with Chromium
