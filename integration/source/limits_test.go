@@ -165,6 +165,8 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"services/runtime", "deployments", "maxDeployments maxSpec maxSidecars"},
 	{"services/runtime/bundle", "source", "maxFiles maxBytes"},
 	{"internal/state/blob", "blobs", "MaxSize defaultLimit"},
+	{"services/runtime/build", "submodules of a source", "maxSubmodules"},
+	{"services/runtime/build", "fetching a source from git", "checkoutTime fetchTime"},
 	{"services/runtime/build", "build", "Timeout maxCache"},
 	{"services/runtime", "start", "startTime slowStartTime"},
 	{"services/runtime", "memory", "engineSlack"},

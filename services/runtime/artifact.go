@@ -9,12 +9,14 @@ import (
 	"context"
 	"io"
 	"os"
+	"sync"
 	"testing/fstest"
 	"time"
 
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/services/runtime/build"
 	"github.com/erwik/erwik/services/runtime/bundle"
+	"github.com/erwik/erwik/services/runtime/stray"
 )
 
 // replicateTime bounds the wait for the second copy of a blob.
@@ -39,10 +41,13 @@ func (m *artifactMaker) PutScript(script string) (source blob.ID, err error) {
 	return m.blobs.Put(packed)
 }
 
-// Fetch stores a commit of a repository as a source. log gets the output of git.
-func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, log io.Writer) (source blob.ID, revision string, err error) {
+// Fetch stores a commit of a repository as a source. log gets the output of git. running is the source of the current
+// version, or empty.
+func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, running blob.ID, log io.Writer) (source blob.ID, revision string, err error) {
+	leftOut := sync.OnceValue(func() []string { return m.submodulesLeftOut(ctx, running) })
+	wasLeftOut := func(submodule string) bool { return stray.Covered(leftOut(), submodule) }
 	err = m.scratch.InFolder(func(work string) error {
-		fetched, path, err := repository.Fetch(ctx, work, log)
+		fetched, path, err := repository.Fetch(ctx, work, log, wasLeftOut)
 		if err != nil {
 			return err
 		}
@@ -56,6 +61,23 @@ func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, 
 		return err
 	})
 	return source, revision, err
+}
+
+// submodulesLeftOut returns those that a source is known to lack.
+func (m *artifactMaker) submodulesLeftOut(ctx context.Context, source blob.ID) []string {
+	if source == "" {
+		return nil
+	}
+	file, err := m.blobs.Get(ctx, source)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	folders, err := bundle.EmptyFolders(file)
+	if err != nil {
+		return nil
+	}
+	return folders
 }
 
 // Detect finds out how to build and start a folder of a source.

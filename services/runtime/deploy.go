@@ -45,7 +45,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if o.again {
 		hint, err = r.sources.keepSource(ctx, v, old.Current, report)
 	} else {
-		hint, err = r.sources.readSource(ctx, v, report)
+		hint, err = r.sources.readSource(ctx, v, old.Current, report)
 	}
 	if err != nil {
 		return nil, err

@@ -19,8 +19,8 @@ type sourceReader struct {
 }
 
 // readSource stores the source of a version as a blob, and sets its revision and plan. The hint, if there is one,
-// says what may work if that plan fails.
-func (r sourceReader) readSource(ctx context.Context, v *version, report progress) (hint string, err error) {
+// says what may work if that plan fails. earlier is the current version, or nil.
+func (r sourceReader) readSource(ctx context.Context, v, earlier *version, report progress) (hint string, err error) {
 	s, dir := &v.Spec, "."
 	if image, ok := s.image(); ok {
 		if !validImage.MatchString(image) || cmp.Or(s.Driver, driver.Container) != driver.Container || s.Build != "" {
@@ -32,7 +32,7 @@ func (r sourceReader) readSource(ctx context.Context, v *version, report progres
 	if page, revision, ok := s.page(); ok {
 		err = r.readPage(ctx, v, page, revision)
 	} else if v.Source = blob.ID(s.Upload); v.Source == "" {
-		dir, err = r.readRepository(ctx, v, report)
+		dir, err = r.readRepository(ctx, v, earlier, report)
 	}
 	if err != nil {
 		return "", err
@@ -44,7 +44,7 @@ func (r sourceReader) readSource(ctx context.Context, v *version, report progres
 func (r sourceReader) keepSource(ctx context.Context, v, earlier *version, report progress) (hint string, err error) {
 	s, was := &v.Spec, &earlier.Spec
 	if earlier.Source == "" { // an image
-		return r.readSource(ctx, v, report)
+		return r.readSource(ctx, v, earlier, report)
 	}
 	v.Source, v.Revision, v.Path, v.Origin, v.Plan = earlier.Source, earlier.Revision, earlier.Path, earlier.Origin, earlier.Plan
 	v.Projects = earlier.Projects
@@ -85,7 +85,7 @@ func (r sourceReader) readPage(ctx context.Context, v *version, page, revision s
 	return err
 }
 
-func (r sourceReader) readRepository(ctx context.Context, v *version, report progress) (dir string, err error) {
+func (r sourceReader) readRepository(ctx context.Context, v, earlier *version, report progress) (dir string, err error) {
 	repository, err := build.ParseRepository(v.Spec.From)
 	if err != nil {
 		return "", fmt.Errorf("source: %w", err)
@@ -94,6 +94,10 @@ func (r sourceReader) readRepository(ctx context.Context, v *version, report pro
 		v.Spec.Source = cmp.Or(v.Spec.Source, repository.Public())
 	}
 	report.printf("fetching %s", repository.Public())
-	v.Source, v.Revision, err = r.artifacts.Fetch(ctx, repository, newLineWriter(report))
+	var running blob.ID
+	if earlier != nil {
+		running = earlier.Source
+	}
+	v.Source, v.Revision, err = r.artifacts.Fetch(ctx, repository, running, newLineWriter(report))
 	return repository.Dir, err
 }

@@ -9,18 +9,18 @@ import (
 	"io"
 	"io/fs"
 	"net/url"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/erwik/erwik/services/runtime/child"
 )
 
-// fetchTime bounds one exchange with a repository.
-const fetchTime = 5 * time.Minute
+const (
+	// fetchTime bounds one exchange with a repository.
+	fetchTime = 5 * time.Minute
+	// checkoutTime bounds all that a source needs.
+	checkoutTime = 15 * time.Minute
+)
 
 // Repository is a git source, written URL#REF:DIR.
 type Repository struct {
@@ -74,7 +74,10 @@ func (r Repository) Head(ctx context.Context, work string, log io.Writer) (strin
 	if _, err := hex.DecodeString(r.Ref); err == nil && len(r.Ref) >= 40 {
 		return "", nil
 	}
-	refs, err := r.git(ctx, work, log, []string{"git", "ls-remote", "--", r.URL, r.Ref})
+	refs, err := clone{r.remote(), work}.git(ctx, log, []string{"git", "ls-remote", "--", r.URL, r.Ref})
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", r.Public(), err)
+	}
 	for _, prefix := range []string{"", "refs/", "refs/tags/", "refs/heads/"} { // the order of git fetch
 		for line := range strings.SplitSeq(refs, "\n") {
 			if hash, name, _ := strings.Cut(line, "\t"); name == prefix+r.Ref {
@@ -82,61 +85,24 @@ func (r Repository) Head(ctx context.Context, work string, log io.Writer) (strin
 			}
 		}
 	}
-	return "", cmp.Or(err, fmt.Errorf("the repository has no %s", r.Ref))
+	return "", fmt.Errorf("the repository has no %s", r.Ref)
 }
 
-// Fetch returns what the ref points to, and the path of a bundle with its files, in the empty folder work.
-func (r Repository) Fetch(ctx context.Context, work string, log io.Writer) (head, file string, err error) {
-	file = filepath.Join(work, "source.tar.gz")
-	// A server without git's smart protocol cannot cut off the history, so its refusal is not logged.
-	for _, try := range []struct {
-		depth string
-		log   io.Writer
-	}{{"--depth=1", io.Discard}, {"--no-tags", log}} {
-		head, err = r.git(ctx, work, try.log,
-			[]string{"git", "init", "--quiet", "--bare"},
-			[]string{"git", "-c", "fetch.unpackLimit=1", "fetch", "--quiet", try.depth, "--", r.URL, r.Ref},
-			[]string{"git", "archive", "--output", file, "FETCH_HEAD"},
-			[]string{"git", "rev-parse", "FETCH_HEAD"})
-		if err == nil {
-			r.logLeftOut(ctx, work, log)
-			break
-		}
-	}
-	return head, file, err
-}
-
-// logLeftOut names what git archive leaves out of the commit that was fetched.
-func (r Repository) logLeftOut(ctx context.Context, work string, log io.Writer) {
-	for _, part := range []struct{ file, pattern, what string }{
-		{"*.gitattributes", `^[^#].*[[:space:]]export-ignore`, "what .gitattributes keeps out of archives"},
-		{".gitmodules", `^[[:space:]]*path[[:space:]]*=`, "submodules; deploy a checkout that has them"},
-	} {
-		// grep also fails if it finds nothing.
-		found, _ := r.git(ctx, work, io.Discard, []string{"git", "grep", "-h", "-E", part.pattern, "FETCH_HEAD", "--", part.file})
-		if found != "" {
-			fmt.Fprintf(log, "left out: %s: %s\n", part.what, strings.Join(strings.Fields(strings.ReplaceAll(found, "\n", ", ")), " "))
-		}
-	}
-}
-
-// git runs commands with the git settings and SSH keys of the node's user, and returns what they print.
-func (r Repository) git(ctx context.Context, work string, log io.Writer, steps ...[]string) (string, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, fetchTime, fmt.Errorf("git took longer than %s", fetchTime))
+// Fetch returns what the ref points to, and the path of a bundle with its files, in the empty folder work. It fails
+// without a file of Git LFS, and without a submodule unless wasLeftOut reports that the running version lacks it too.
+func (r Repository) Fetch(ctx context.Context, work string, log io.Writer, wasLeftOut func(path string) bool) (head, file string, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, checkoutTime, fmt.Errorf("the source took longer than %s", checkoutTime))
 	defer cancel()
-	output := filepath.Join(work, "output")
-	env := slices.Concat(networkEnv(), child.Inherit("HOME", "SSH_AUTH_SOCK"), []string{
-		"GIT_DIR=" + filepath.Join(work, "git"), "GIT_TERMINAL_PROMPT=0", "GIT_ALLOW_PROTOCOL=https:" + r.scheme,
-	})
-	job := child.Job{Commands: &child.Commands{Dir: work, Env: env, Steps: steps, Output: output, FileSize: maxFile}}
-	if err := child.Run(ctx, job, log); err != nil {
-		return "", fmt.Errorf("read %s: %w", r.Public(), err)
+	top := part{clone: clone{r.remote(), work}, path: "."}
+	if top.commit, err = top.fetch(ctx, log, "FETCH_HEAD", quickTries(r.Ref)...); err == nil {
+		c := checkout{source: r, work: work, log: log, wasLeftOut: wasLeftOut}
+		file, err = c.complete(ctx, top)
 	}
-	file, err := os.Open(output)
 	if err != nil {
-		return "", err
+		return "", "", fmt.Errorf("read %s: %w", r.Public(), err)
 	}
-	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, 1<<20))
-	return strings.TrimSpace(string(text)), err
+	return top.commit, file, nil
 }
+
+// quickTries are the ways to fetch one ref. A server without git's smart protocol cannot cut off the history.
+func quickTries(ref string) [][]string { return [][]string{{"--depth=1", ref}, {"--no-tags", ref}} }

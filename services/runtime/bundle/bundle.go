@@ -10,10 +10,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -196,6 +198,19 @@ func ReadOutline(from io.Reader, dir string, wanted func(name string) bool) (Out
 		return err
 	})
 	return o, err
+}
+
+// EmptyFolders lists those of an archive. In one that git has made, they stand for submodules.
+func EmptyFolders(from io.Reader) ([]string, error) {
+	empty := make(map[string]bool)
+	err := walk(from, budget{}, func(h *tar.Header, _ io.Reader) error {
+		delete(empty, path.Dir(h.Name))
+		if h.Typeflag == tar.TypeDir {
+			empty[h.Name] = true
+		}
+		return nil
+	})
+	return slices.Sorted(maps.Keys(empty)), err
 }
 
 // Unpack creates a folder from an archive. Its symbolic links may point anywhere, so read it through [os.Root].
