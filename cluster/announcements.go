@@ -103,6 +103,17 @@ func (n *Node) Outdated() ([]storage.NodeID, error) {
 	}), nil
 }
 
+// Lacking returns the other counted members whose last announcement lacks a capability, or from which none has come.
+func (n *Node) Lacking(capability string) ([]storage.NodeID, error) {
+	last, err := n.lastAnnouncements()
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(n.CountedMembers(), func(id storage.NodeID) bool {
+		return id == n.self || slices.Contains(last[id], capability)
+	}), nil
+}
+
 // HasOtherVersion reports whether a counted member is known to run another version of erwik than this node.
 func (n *Node) HasOtherVersion() (found bool) {
 	members := n.CountedMembers()

@@ -19,9 +19,12 @@ import (
 // A node shows its capabilities in its certificate, so that a neighbor can refuse it before anything is exchanged. It
 // requires [api.MinimumCapability] of all others, and each capability that a record of [api.CapabilityRecords] names.
 
-// ownCapabilities are those of the minimum release. None may go: a node of that release refuses a neighbor without an
+// ownCapabilities are those of this release.
+const ownCapabilities = minimumCapabilities + " " + api.MeshVersion
+
+// minimumCapabilities are those of the minimum release. None may go: a node of that release refuses a neighbor without an
 // activated one, and gives it no blobs, buckets or votes over wide links.
-const ownCapabilities = "records access runtime sharing kv clock epoch logins apps vouchers quiet mounts erase together " +
+const minimumCapabilities = "records access runtime sharing kv clock epoch logins apps vouchers quiet mounts erase together " +
 	"pipeline erase-choices volumes h2c wide-votes large-files layouts holdings marked-bans external-users"
 
 // capabilitiesID marks that extension of a certificate.

@@ -16,10 +16,10 @@ import (
 )
 
 // The minimum release refuses a neighbor that lacks one of these, once it is activated.
-func TestOwnCapabilitiesAreThoseOfTheMinimumRelease(t *testing.T) {
+func TestOwnCapabilitiesAreThoseOfTheMinimumReleaseAndTheMeshVersion(t *testing.T) {
 	want := []string{
 		"access", "apps", "clock", "epoch", "erase", "erase-choices", "external-users", "h2c", "holdings", "kv", "large-files", "layouts",
-		"logins", "marked-bans", "mounts", "pipeline", "quiet", "records", "runtime", "sharing", "together", "volumes", "vouchers", "wide-votes",
+		"logins", "marked-bans", "mesh-9", "mounts", "pipeline", "quiet", "records", "runtime", "sharing", "together", "volumes", "vouchers", "wide-votes",
 	}
 	if got := slices.Sorted(strings.FieldsSeq(ownCapabilities)); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

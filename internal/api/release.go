@@ -8,6 +8,10 @@ const MinimumRelease = "0.8.0"
 // MinimumCapability is announced by the nodes of [MinimumRelease] and later ones, and by no others.
 const MinimumCapability = "marked-bans"
 
+// MeshVersion is the capability of the nodes that understand what [MinimumRelease] would misread. Once a release has
+// announced it, its meaning is fixed, and further such features need the next number.
+const MeshVersion = "mesh-9"
+
 // IsOutdated reports whether a node that announces these capabilities runs a release before [MinimumRelease].
 func IsOutdated(capabilities []string) bool { return !slices.Contains(capabilities, MinimumCapability) }
 

@@ -1,8 +1,8 @@
 // Package capability writes the records that activate a capability on all nodes, for ever. Package cluster obeys them:
 // it refuses each node that lacks an active capability.
 //
-// All that the minimum release can do is on without a record. The records that remain are two switches, and the one
-// that makes nodes of the minimum release refuse older ones.
+// All that the minimum release can do is on without a record. The records that remain are two switches, the one
+// that makes nodes of the minimum release refuse older ones, and that of the mesh version.
 package capability
 
 import (
@@ -26,6 +26,9 @@ const (
 // Mesh is the part of [cluster.Node] that obeys the records.
 type Mesh interface {
 	IsActive(capability string) bool
+	// Lacking returns the members that are not known to have a capability.
+	Lacking(capability string) ([]storage.NodeID, error)
+	NameOf(node storage.NodeID) string
 	// HasOtherVersion reports whether a member is known to run another version of erwik.
 	HasOtherVersion() bool
 	// ListChanged returns a channel that is closed when HasOtherVersion may have another result.
