@@ -44,7 +44,7 @@ func (n *Node) openRuntime() error {
 		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, OwnNames: n.cfg.ownNames(), Logger: n.log,
 		Store: n.store, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
 		Registry: services.Hosting{Services: n.services}, Messaging: guestMessaging{n},
-		Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script, LogServices: n.cfg.LogServices,
+		Versions: n.capabilities, Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script, LogServices: n.cfg.LogServices,
 	})
 	if err == nil {
 		n.onClose(func() error {

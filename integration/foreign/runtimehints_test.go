@@ -33,10 +33,11 @@ func main() {
 
 // hinted is a deployment that gets a hint, or several in a row.
 type hinted struct {
-	files   []string
-	earlier string // the flags of a version that serves before; empty: there is none
-	flags   string
-	hints   int
+	files    []string
+	earlier  string // the flags of a version that serves before; empty: there is none
+	flags    string
+	hints    int
+	isWorker bool // in the end, it runs and does not answer
 }
 
 func hintedDeployments() map[string]hinted {
@@ -64,6 +65,11 @@ func hintedDeployments() map[string]hinted {
 		"h2c":     {files: []string{"package.json", "{}", "server.js", strings.Replace(nodeServer, "http", "http2", 1)}, flags: process, hints: 1},
 		"volume":  {files: []string{"app.py", python}, flags: process + "--env 'DB=$DATA_DIR/db'", hints: 1},
 		"unmount": {files: []string{"app.py", python}, earlier: process + "--mount data", flags: process, hints: 1},
+		"bot":     {files: []string{"notes", ""}, flags: process + "--command 'sleep 1000'", hints: 1, isWorker: true},
+		"no-web": {
+			files:   []string{"serve.js", nodeServer, "Procfile", "worker: sleep 1000"},
+			earlier: process + "--command 'node serve.js'", flags: process, hints: 1, isWorker: true,
+		},
 		"knex": {
 			files: []string{"package.json", "{}", "knexfile.js", "exports.development = {}", "server.js", `require("./knexfile")[process.env.NODE_ENV].client;` + nodeServer},
 			flags: process, hints: 1,
@@ -108,8 +114,12 @@ func TestRuntimeHints(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	for name := range all {
-		n.AwaitServed(name+"/", "answers")
+	for name, d := range all {
+		if d.isWorker {
+			n.AwaitRunning(name, 1)
+		} else {
+			n.AwaitServed(name+"/", "answers")
+		}
 	}
 	for _, pattern := range hintsInSource(t) {
 		if !slices.ContainsFunc(followed, pattern.MatchString) {

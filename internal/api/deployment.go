@@ -22,7 +22,7 @@ type ServiceSpec struct {
 	Mounts   []string          `json:"mounts,omitempty"`   // paths of the app that lie on the volume; they imply Volume
 	Layout   string            `json:"layout,omitempty"`   // of a process's mounts: workdir, data-dir or auto; empty keeps it
 	Check    string            `json:"check,omitempty"`    // a path that a healthy instance answers with 2xx
-	Protocol string            `json:"protocol,omitempty"` // as in [Instance]
+	Protocol string            `json:"protocol,omitempty"` // as in [Instance], or [NoProtocol]
 
 	Memory      string `json:"memory"`
 	Timeout     string `json:"timeout"`
@@ -70,6 +70,9 @@ const (
 	LayoutAuto    = "auto"     // in a request: choose again, by the program's code and settings
 )
 
+// NoProtocol is the protocol of a deployed program that takes no calls.
+const NoProtocol = "none"
+
 // DefaultGrace is the grace period of a service that names none.
 const DefaultGrace = "10s"
 
@@ -93,6 +96,7 @@ type DeployEvent struct {
 	Service  string   `json:"service,omitempty"`
 	Version  string   `json:"version,omitempty"`
 	Hosts    []string `json:"hosts,omitempty"`
+	Worker   bool     `json:"worker,omitempty"` // the version takes no calls
 	Node     string   `json:"node,omitempty"`
 	Error    string   `json:"error,omitempty"`
 	Code     string   `json:"code,omitempty"` // of some errors, as in a [Problem]

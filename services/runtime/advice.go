@@ -18,7 +18,7 @@ const (
 // advise tells whoever deploys what may surprise them about a version.
 func (r *Runtime) advise(old deployment, v *version, report progress) {
 	s := &v.Spec
-	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
+	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS && !v.isWorker() {
 		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
 	}
 	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {

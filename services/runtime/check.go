@@ -33,6 +33,8 @@ const (
 func (i *instance) check(ctx context.Context) error {
 	path := i.v.Spec.Check
 	switch {
+	case i.v.isWorker(): // watchProcess notices its end
+		return context.Cause(i.ctx)
 	case i.v.Spec.speaksH2C() && path == "":
 		return i.checkGreeting(ctx)
 	case i.v.Spec.speaksH2C() && path == grpcwire.HealthPath:
@@ -104,7 +106,7 @@ func (i *instance) probe() bool {
 
 // takesProbes ends a trial, and reports whether the guest has stayed alive and silent after a probe.
 func (i *instance) takesProbes() bool {
-	if driver.Sandboxed(i.v.Plan.Driver) || i.v.Spec.Check != "" || i.v.Spec.speaksH2C() {
+	if driver.Sandboxed(i.v.Plan.Driver) || i.v.Spec.Check != "" || i.v.Spec.speaksH2C() || i.v.isWorker() {
 		return false
 	}
 	for range trialProbes {

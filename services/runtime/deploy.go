@@ -62,6 +62,11 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := cmp.Or(s.check(), v.Spec.checkFor(v.Plan)); err != nil {
 		return nil, err
 	}
+	if v.needsMeshVersion() {
+		if err := r.cfg.Versions.CheckMeshVersion(); err != nil {
+			return nil, err
+		}
+	}
 	v.follow(old, o)
 	if err := checkDataKept(old, v, o.confirmed, report); err != nil {
 		return nil, err
@@ -101,6 +106,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := completeLayout(ctx, r, v, report); err != nil {
 		return nil, err
 	}
+	if err := r.useMeshVersion(ctx, v, report); err != nil {
+		return nil, err
+	}
 	if s.Volume && old.Home == nil {
 		if _, err := r.ask(ctx, v.Home.Node, request{Op: opCreateVolume, Service: s.Name}, nil); err != nil {
 			return nil, fmt.Errorf("create the volume on %s: %w", v.Home.Name, err)
@@ -125,6 +133,18 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		report.printf("note: the volume of %s has only one copy, on %s; back that host up, or any node with --volumes", s.Name, v.Home.Name)
 	}
 	return v, r.rollOut(ctx, old, next, note, report)
+}
+
+// useMeshVersion follows the trial, so that a version which fails leaves the way back to the minimum release open.
+func (r *Runtime) useMeshVersion(ctx context.Context, v *version, report progress) error {
+	if !v.needsMeshVersion() {
+		return nil
+	}
+	isFirstUse, err := r.cfg.Versions.UseMeshVersion(ctx)
+	if err == nil && isFirstUse {
+		report.printf("note: release %s would misread this service, so from now on no node of the mesh can go back to it", api.MinimumRelease)
+	}
+	return err
 }
 
 // repeats reports whether a version has the source and the settings of another, which may be nil.
@@ -159,8 +179,8 @@ func (v *version) follow(old deployment, o order) {
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
 		return
 	}
-	v.Defaults = old.Current.Defaults // NODE_ENV may choose its database
-	v.Exposed = old.Current.Exposed
+	v.Defaults = old.Current.Defaults                                      // NODE_ENV may choose its database
+	v.Exposed = old.Current.Exposed || v.Exposed && old.Current.isWorker() // its trial has shown no port
 	if o.again || o.polled {
 		wasLiteral := old.Current.refersToVariables() && !old.Current.Expand
 		if wasLiteral && maps.Equal(s.Env, old.Current.Spec.Env) && !o.confirmed { // it may be a password

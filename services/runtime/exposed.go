@@ -31,7 +31,7 @@ const (
 // It returns when $PORT does, or when the time of a start is over. healthy is closed when the guest has passed a check.
 func (i *instance) choosePort(healthy <-chan struct{}) {
 	ports := i.guest.Published()
-	if len(ports) < 2 || !i.v.Exposed {
+	if len(ports) < 2 || !i.v.Exposed || i.v.isWorker() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(i.ctx, slowStartTime)

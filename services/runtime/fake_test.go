@@ -35,6 +35,9 @@ type mesh struct {
 	shared    facttest.Map
 	api       *routetest.Server
 
+	heldBack      error // the refusal of the mesh version
+	usesOfVersion int
+
 	mu        sync.Mutex
 	serve     func(host string, conn net.Conn) // nil: no host is reachable
 	reserved  map[string]api.Reservation
@@ -63,7 +66,7 @@ func inMesh(t *testing.T, offer Offer, test func(*testing.T, *mesh)) {
 		must(t, err)
 		m.open(Config{
 			Offer: offer, DataDir: dir, CacheDir: dir, Store: store, Blobs: blobs, Facts: m.shared.At(store.Node()),
-			Mesh: m, Registry: m, Messaging: m, Logger: slog.New(slog.DiscardHandler),
+			Mesh: m, Versions: m, Registry: m, Messaging: m, Logger: slog.New(slog.DiscardHandler),
 			Owner: func(by authz.Principal, _ string, _ int64) (api.Party, error) { return api.UserParty.Of(by.User), nil },
 		})
 		defer func() { m.Close() }()
@@ -174,3 +177,10 @@ func wantText[T any](t *testing.T, got T, want string) {
 }
 
 func (m *mesh) FlowAdvice(api.Flow, string) ([]string, error) { return nil, nil }
+
+func (m *mesh) CheckMeshVersion() error { return m.heldBack }
+
+func (m *mesh) UseMeshVersion(context.Context) (isFirstUse bool, err error) {
+	m.usesOfVersion++
+	return m.usesOfVersion == 1, m.heldBack
+}

@@ -53,6 +53,9 @@ func (i *instance) awaitHealth() error {
 	}
 	ctx, cancel := context.WithTimeout(i.ctx, limit)
 	defer cancel()
+	if i.v.isWorker() {
+		return i.awaitLife(ctx)
+	}
 	var loaded time.Time
 	explained := driver.Sandboxed(i.v.Plan.Driver)
 	for begun := time.Now(); ; {
@@ -105,6 +108,7 @@ func (i *instance) silenceError() error {
 // the program would be as silent on any other host.
 func (i *instance) explainSilence() (cause, hint string, isFault bool) {
 	const otherVariable = "if it reads its port from another variable, add --env 'NAME=$PORT'"
+	const noHTTP = "if it speaks no HTTP, add --protocol " + api.NoProtocol
 	ctx, cancel := context.WithTimeout(i.ctx, probeTime)
 	defer cancel()
 	conn, err := i.guest.Dial(ctx)
@@ -113,7 +117,7 @@ func (i *instance) explainSilence() (cause, hint string, isFault bool) {
 			cause = ", but listens on port " + words.List(api.Map(ports, strconv.Itoa))
 			return cause, "make it use $PORT, or " + otherVariable, len(ports) > len(i.v.Spec.Sidecars) // each may have one
 		}
-		return "", otherVariable, false
+		return "", otherVariable + "; " + noHTTP, false
 	}
 	switch greets := h2c.Greets(ctx, conn); {
 	case greets && !i.v.Spec.speaksH2C():
@@ -121,7 +125,7 @@ func (i *instance) explainSilence() (cause, hint string, isFault bool) {
 	case !greets && i.v.Spec.speaksH2C():
 		return " to HTTP/2 without TLS", "a server of HTTP/1.1 needs --protocol http", true
 	case i.v.Plan.Driver == driver.Container:
-		return "", i.portHint() + "; " + otherVariable, true
+		return "", i.portHint() + "; " + otherVariable + "; " + noHTTP, true
 	}
 	return "", otherVariable, false
 }

@@ -22,6 +22,9 @@ const exitTime = 200 * time.Millisecond
 // RoundTrip passes a call from the gateway to the guest. The timeout counts from the last progress of the request,
 // until the response begins.
 func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
+	if i.v.isWorker() {
+		return i.refuseCall(r), nil
+	}
 	if !i.traffic.add(1, 0) {
 		return nil, &net.OpError{Op: "dial", Net: "guest", Err: errRetired} // the gateway may try elsewhere
 	}
@@ -79,8 +82,12 @@ func (i *instance) queue(ctx context.Context, r *http.Request) bool {
 func (i *instance) timedOut(r *http.Request) *http.Response {
 	text := fmt.Sprintf("the call exceeded the timeout of %s\n", i.v.Spec.Timeout)
 	i.log.note("%s %s: %s", r.Method, r.URL.EscapedPath(), strings.TrimSpace(text))
+	return textResponse(r, http.StatusGatewayTimeout, text)
+}
+
+func textResponse(r *http.Request, status int, text string) *http.Response {
 	return &http.Response{
-		StatusCode: http.StatusGatewayTimeout, Header: http.Header{"Content-Type": {"text/plain; charset=utf-8"}},
+		StatusCode: status, Header: http.Header{"Content-Type": {"text/plain; charset=utf-8"}},
 		Body: io.NopCloser(strings.NewReader(text)), ContentLength: int64(len(text)), Request: r,
 	}
 }

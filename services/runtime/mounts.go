@@ -136,7 +136,7 @@ func (i *instance) prepareRescue(dir string) {
 
 // plainHandover is that to no mounts.
 func (i *instance) plainHandover() driver.Handover {
-	use := driver.Use{Since: i.healthyAt, Called: i.traffic.respondedSince(time.Time{})}
+	use := driver.Use{Since: i.healthyAt, Called: i.v.isWorker() || i.traffic.respondedSince(time.Time{})}
 	return driver.Handover{Volume: i.r.volumes.Dir(i.v.Spec.Name), Leftovers: i.leftovers(), Use: use}
 }
 

@@ -107,6 +107,9 @@ func (v *version) blobs() []blob.ID {
 	return slices.DeleteFunc([]blob.ID{v.Source, v.Artifact}, func(id blob.ID) bool { return id == "" })
 }
 
+// needsMeshVersion reports whether the minimum release would misread the version.
+func (v *version) needsMeshVersion() bool { return v.isWorker() }
+
 // check guards against the versions of other releases.
 func (v *version) check() error {
 	if v.Spec.Volume && v.Home == nil {

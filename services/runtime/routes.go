@@ -69,7 +69,7 @@ func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*
 		if err != nil {
 			return api.DeployEvent{}, err
 		}
-		return api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts}, nil
+		return api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts, Worker: v.isWorker()}, nil
 	})
 }
 

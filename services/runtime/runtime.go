@@ -45,6 +45,7 @@ type Config struct {
 	Facts     fact.Kind
 	Registry  Registry
 	Messaging Messaging
+	Versions  MeshVersions
 	Ranker    Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
 	Owner func(by authz.Principal, owner string, price int64) (api.Party, error)
@@ -62,6 +63,12 @@ type Mesh interface {
 	rpc.Mesh
 	NameOf(node storage.NodeID) string
 	Reachable() []storage.NodeID
+}
+
+// MeshVersions guards what the minimum release would misread; capability.Activations documents the methods.
+type MeshVersions interface {
+	CheckMeshVersion() error
+	UseMeshVersion(ctx context.Context) (isFirstUse bool, err error)
 }
 
 // Registry routes calls to instances; services.Hosting documents the methods.
@@ -248,7 +255,7 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		s := &d.Current.Spec
 		names[name] = api.Reservation{
 			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
-			Spend: s.spend(), Capped: s.Spend != nil, Protocol: s.Protocol,
+			Spend: s.spend(), Capped: s.Spend != nil, Protocol: s.description().Protocol,
 		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)

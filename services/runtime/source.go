@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/services/runtime/build"
 	"github.com/erwik/erwik/services/runtime/driver"
@@ -37,7 +38,7 @@ func (r sourceReader) readSource(ctx context.Context, v, earlier *version, repor
 	if err != nil {
 		return "", err
 	}
-	return r.detect(ctx, v, dir, report)
+	return r.detect(ctx, v, earlier, dir, report)
 }
 
 // keepSource is readSource for a version that differs from an earlier one only in its settings.
@@ -51,16 +52,18 @@ func (r sourceReader) keepSource(ctx context.Context, v, earlier *version, repor
 	if len(s.Command) > 0 && len(was.Command) == 0 { // a command ends the detection of builds
 		s.Build = cmp.Or(s.Build, earlier.Plan.Build)
 	}
-	if s.Driver == was.Driver && s.Build == was.Build && slices.Equal(s.Command, was.Command) {
+	changesKind := s.Protocol != was.Protocol && (earlier.isWorker() || s.Protocol == api.NoProtocol)
+	if !changesKind && s.Driver == was.Driver && s.Build == was.Build && slices.Equal(s.Command, was.Command) {
 		return "", nil
 	}
-	return r.detect(ctx, v, earlier.Plan.Dir, report)
+	return r.detect(ctx, v, earlier, earlier.Plan.Dir, report)
 }
 
 // detect sets the plan for a folder of a version's source.
-func (r sourceReader) detect(ctx context.Context, v *version, dir string, report progress) (hint string, err error) {
+func (r sourceReader) detect(ctx context.Context, v, earlier *version, dir string, report progress) (hint string, err error) {
 	s := &v.Spec
-	d, err := r.artifacts.Detect(ctx, v.Source, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0, Volume: s.Volume})
+	wishes := build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0, Volume: s.Volume, Calls: s.expectsCalls(earlier)}
+	d, err := r.artifacts.Detect(ctx, v.Source, dir, wishes)
 	if err != nil {
 		return "", err
 	}
@@ -68,6 +71,9 @@ func (r sourceReader) detect(ctx context.Context, v *version, dir string, report
 	report.printf("found %s, for the %s driver", d.Found, d.Driver)
 	if d.Start != "" {
 		report.printf("it starts with: %s", clip(d.Start, maxReason))
+	}
+	if d.Worker {
+		report("it takes no calls, because its Procfile has no line web:")
 	}
 	for _, part := range d.LeftOut {
 		report("left out: " + clip(part, maxLogLine))

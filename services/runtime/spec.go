@@ -56,7 +56,7 @@ func (s *spec) check() error {
 	}{
 		{"name", validService(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
 		{"driver", badDriver == nil, "wasm, js, static, process or container"},
-		{"protocol", api.ValidProtocol(s.Protocol), "http or h2c"},
+		{"protocol", api.ValidProtocol(s.Protocol) || s.Protocol == api.NoProtocol, "http, h2c or none"},
 		{"layout", slices.Contains([]string{"", api.LayoutWorkDir, api.LayoutDataDir, api.LayoutAuto}, s.Layout), "workdir, data-dir or auto"},
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
@@ -132,7 +132,7 @@ func (s *spec) checkFor(plan build.Plan) error {
 			return fmt.Errorf("env %s: the container driver cannot pass line breaks", name)
 		}
 	}
-	return nil
+	return s.checkWorker(plan)
 }
 
 func isPath(text string) bool {
@@ -169,9 +169,13 @@ func (s *spec) timeout() time.Duration { return duration(s.Timeout) }
 func (s *spec) grace() time.Duration { return duration(cmp.Or(s.Grace, api.DefaultGrace)) }
 
 func (s *spec) description() api.Instance {
+	protocol := s.Protocol
+	if protocol == api.NoProtocol { // the node responds in its place
+		protocol = ""
+	}
 	return api.Instance{
 		Service: s.Name, Doc: s.Doc, Source: s.Source, Endpoints: s.Endpoints, External: s.External,
-		Price: s.Price, Account: string(s.Account), Protocol: s.Protocol,
+		Price: s.Price, Account: string(s.Account), Protocol: protocol,
 	}
 }
 

@@ -33,7 +33,7 @@ func (s source) app() (d Detection, found bool, err error) {
 			builds = append(builds, part.Build)
 		}
 		if d.Start == "" {
-			d.Start, d.Release = part.Start, cmp.Or(d.Release, part.Release)
+			d.Start, d.Release, d.Worker = part.Start, cmp.Or(d.Release, part.Release), part.Worker
 		}
 		d.Hint = cmp.Or(d.Hint, part.Hint)
 		d.uses = append(d.uses, part.uses...)
@@ -43,17 +43,24 @@ func (s source) app() (d Detection, found bool, err error) {
 }
 
 func (s source) procfile() (d Detection, err error) {
-	for line := range strings.Lines(s.text(procfile)) {
-		kind, command, _ := strings.Cut(line, ":")
-		command = strings.TrimSpace(command)
-		switch strings.TrimSpace(kind) {
-		case "web":
-			d.Found, d.Start = "a Procfile", command
-		case "release":
-			d.Release = command
-		}
+	d.Start, d.Release = s.procfileLine("web"), s.procfileLine("release")
+	if worker := s.procfileLine("worker"); d.Start == "" && worker != "" && !s.Calls {
+		d.Start, d.Worker = worker, true
+	}
+	if d.Start != "" {
+		d.Found = "a Procfile"
 	}
 	return d, nil
+}
+
+// procfileLine returns the last command of a kind, or "".
+func (s source) procfileLine(wanted string) (found string) {
+	for line := range strings.Lines(s.text(procfile)) {
+		if kind, command, _ := strings.Cut(line, ":"); strings.TrimSpace(kind) == wanted {
+			found = strings.TrimSpace(command)
+		}
+	}
+	return found
 }
 
 // asItIs is the plan for a source with a command. Nothing is built unless that is wished.
@@ -72,6 +79,10 @@ func (s source) needStart(app Detection) error {
 		return nil
 	case unreadable != nil:
 		return unreadable
+	case s.procfileLine("worker") != "":
+		return errors.New("the Procfile has no line web:, and this service takes calls; to run its line worker: instead, add --protocol none")
+	case s.has(procfile):
+		return errors.New("the Procfile has no line web: or worker:; add one, or --command COMMAND")
 	case app.Build != "" && s.Build == "":
 		return fmt.Errorf("found %s, but not how to start it: write a Procfile with the line web: COMMAND, or add --command COMMAND --build %s",
 			app.Found, words.Quote(app.Build))

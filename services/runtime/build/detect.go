@@ -40,6 +40,7 @@ type Plan struct {
 	Start string `json:"start,omitempty"` // a shell command, for a service that names none
 
 	Release string `json:"release,omitempty"` // a shell command that runs once before a version serves
+	Worker  bool   `json:"worker,omitempty"`  // Start is the line worker of a Procfile, and speaks no HTTP
 }
 
 // Works reports whether the plan runs any program.
@@ -50,6 +51,7 @@ type Wishes struct {
 	Driver, Build string
 	Command       bool // the service says how it is started
 	Volume        bool
+	Calls         bool // the service must take calls, so the line worker of a Procfile does not start it
 }
 
 // Detection is a plan, with what to tell whoever deploys.

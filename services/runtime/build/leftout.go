@@ -63,13 +63,17 @@ func (s source) leftOut(d Detection) (lines []string) {
 }
 
 func (s source) unusedProcfileLines(p Plan) (lines []string) {
+	commands := map[string]string{"web": p.Start, "release": p.Release}
+	if p.Worker {
+		commands["worker"] = p.Start
+	}
 	for line := range strings.Lines(s.text(procfile)) {
 		line = strings.TrimSpace(line)
 		kind, command, _ := strings.Cut(line, ":")
-		used, known := map[string]string{"web": p.Start, "release": p.Release}[strings.TrimSpace(kind)]
+		used, known := commands[strings.TrimSpace(kind)]
 		why := "another command starts the program"
 		if !known {
-			why = "only web and release run; others can be sidecars"
+			why = "only release and one program run; others can be sidecars"
 		}
 		switch {
 		case line == "" || line[0] == '#' || known && used == strings.TrimSpace(command):

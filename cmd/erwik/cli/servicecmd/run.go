@@ -155,6 +155,9 @@ func followDeployment(c cli.Call, path string, query url.Values, body []byte) er
 		case e.Node != "":
 			_, err := fmt.Fprintf(c.Stdout, "%s now has its volume on %s\n", e.Service, e.Node)
 			return err
+		case e.Worker:
+			_, err := fmt.Fprintf(c.Stdout, "%s %s is running; see: erwik service logs %[1]s\n", e.Service, e.Version)
+			return err
 		default:
 			_, err := fmt.Fprintf(c.Stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(c.Node, "/"))
 			if len(e.Hosts) > 0 {

@@ -77,7 +77,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.Buckets, "bucket", nil, "bucket that it may use; repeatable")
 	f.StringArrayVar(&o.AllowHosts, "allow-host", nil, "HOST or HOST:PORT that fetch in a script may reach; repeatable")
 	f.StringVar(&o.Check, "check", "", "path that a healthy instance answers with 2xx (default: it only has to speak HTTP)")
-	f.StringVar(&o.Protocol, "protocol", "", protocolUsage)
+	f.StringVar(&o.Protocol, "protocol", "", protocolUsage+"; none for a program that only has to stay alive")
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
