@@ -85,7 +85,7 @@ func (n *Node) openAccess() error {
 		},
 		Joining: func() bool { return n.awaitsWiki() || n.restore.lasts() }, Stuck: n.stuck,
 		EverHeld: func(folder string) (bool, error) { return n.wiki.Readers.EverHeld(folder) }, // the wiki opens later
-		Audited:  append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
+		Audited:  append(notify.RecordPrefixes(), runtime.RecordPrefix, runtime.CommandRecordPrefix, ledger.RecordPrefix),
 		Open:     n.cfg.Open, MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)

@@ -186,6 +186,7 @@ func TestOpenAPI(t *testing.T) {
 	recordDeployment(t, c.node, "deployed")
 	c.do(200, "GET", "deployments", "")
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
+	c.do(400, "POST", "deployments/deployed/exec", `{"command": []}`)
 	c.sharing()
 	c.do(204, "DELETE", "deployments/deployed", "")
 	c.volumes()

@@ -43,7 +43,7 @@ var clientCalls = [][]string{{
 	"logins show", "logins set --yes", "logins audit", "settings", "file allow-large", "mail test a", "webhook add u", "webhook ls",
 	"webhook rm 1", "webhook test 1", "webhook refused 1", "webhook resend 1", "erase text", "erase revision P 1",
 	"erase page P", "erase file f", "erase deleted",
-	"erase ls", "erase confirm", "erase cancel i", "run wiki:P", "redeploy s", "logs s", "stop s",
+	"erase ls", "erase confirm", "erase cancel i", "run wiki:P", "redeploy s", "logs s", "stop s", "service exec s -- c",
 	"rollback s", "volume ls", "volume move s n", "volume rebind s n", "volume rm s --yes", "service export s --kubernetes",
 	"kv quota b 1MiB", "topic resend s", "credit enable", "credit grant a 1", "credit revoke a 1", "credit send a 1",
 	"credit statement", "policy propose P", "policy approve 1",
@@ -81,7 +81,7 @@ func credentialSent(t *testing.T, call, situation string) string {
 	args, variables := strings.Fields(call), map[string]string{"HOME": "empty"}
 	for word := range strings.FieldsSeq(situation) {
 		if strings.HasPrefix(word, "--") {
-			args = append(args, word)
+			args = slices.Insert(args, flagsEnd(args), word)
 			continue
 		}
 		name, value, _ := strings.Cut(word, "=")
@@ -92,6 +92,14 @@ func credentialSent(t *testing.T, call, situation string) string {
 	}
 	run(t.Context(), args, func(name string) string { return variables[name] }, strings.NewReader("text"), io.Discard, io.Discard)
 	return transport.credential
+}
+
+// flagsEnd returns where a further flag belongs in args.
+func flagsEnd(args []string) int {
+	if at := slices.Index(args, "--"); at >= 0 {
+		return at
+	}
+	return len(args)
 }
 
 // credentialOfAgent makes erwik mcp read a page, and keeps its input open until it has answered.

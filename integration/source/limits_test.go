@@ -178,6 +178,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"services/runtime/build", "memory of a build command", "LeastMemory"},
 	{"services/runtime/wasm", "`/tmp` in `wasm`", "maxTemp entryCost"},
 	{"services/runtime", "`--mount`", "maxMounts"},
+	{"services/runtime", "command of `service exec`", "commandTime maxCommands maxCommand"},
 	{"services/runtime", "release step", "releaseTime"},
 	{"services/runtime/stray", "search for files outside a volume", "maxEntries maxNamed"},
 	{"services/runtime/bundle", "result of a build for `process`", "maxBuiltFiles maxBuiltBytes"},

@@ -103,6 +103,21 @@ type DeployEvent struct {
 	Next     string   `json:"next,omitempty"`
 }
 
+// ExecRequest asks for a command beside an instance of a deployed service.
+type ExecRequest struct {
+	Command []string `json:"command" jsonschema:"required"` // a program and its arguments
+}
+
+// ExecEvent is a line of the response to an [ExecRequest]. The last one has Status or Error.
+type ExecEvent struct {
+	Node    string `json:"node,omitempty"` // the host; it comes first, with Version
+	Version string `json:"version,omitempty"`
+	Stdout  []byte `json:"stdout,omitempty"`
+	Stderr  []byte `json:"stderr,omitempty"`
+	Status  *int   `json:"status,omitempty"`
+	Error   string `json:"error,omitempty"`
+}
+
 // Deployment is an item of GET deployments.
 type Deployment struct {
 	Service   string             `json:"service"`

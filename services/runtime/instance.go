@@ -50,6 +50,9 @@ type instance struct {
 
 	strayPaths atomic.Pointer[string] // the next value of Stray
 
+	commands     *task.Group // that run beside the guest
+	commandCount atomic.Int32
+
 	ctx     context.Context
 	end     context.CancelCauseFunc
 	ready   chan struct{} // closed when it is in the registry
@@ -69,6 +72,7 @@ func newInstance(r *Runtime, v *version, c *counters) *instance {
 	}
 	i.log = newLineWriter(func(text string) { r.logs.addFrom(v.Spec.Name, v.ID, i.ID, text) })
 	i.ctx, i.end = context.WithCancelCause(r.ctx)
+	i.commands = task.NewGroup(i.ctx)
 	return i
 }
 
@@ -167,6 +171,7 @@ func (i *instance) run(use func() error) (err error) {
 		var watching sync.WaitGroup
 		defer watching.Wait()
 		defer i.stopGuest()
+		defer i.commands.Close()
 		healthy := make(chan struct{})
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
 		watching.Go(func() { i.choosePort(healthy) })

@@ -30,6 +30,7 @@ const (
 	opLogs         = "logs"
 	opEnd          = "end"     // end the instances of a stopped service
 	opRelease      = "release" // run the release step of a version without a volume
+	opExec         = "exec"    // run a command beside an instance
 	opStray        = "stray"   // say which files the instances of a service lose when a version replaces them
 	opPorts        = "ports"   // name those of live sidecars that a version would use
 	opLayout       = "layout"  // say with which one a version starts there
@@ -61,7 +62,8 @@ type request struct {
 	NoTrial bool     `json:"no_trial,omitempty"`
 	Ports   []int    `json:"ports,omitempty"` // a trial needs them to be free
 	// SparesImage refuses a version whose volume would hide files of its image.
-	SparesImage bool `json:"spares_image,omitempty"`
+	SparesImage bool       `json:"spares_image,omitempty"`
+	Exec        *execOrder `json:"exec,omitempty"`
 
 	// These belong to a move.
 	Binding   int    `json:"binding,omitempty"` // that the request presumes
@@ -71,6 +73,7 @@ type request struct {
 	Departing bool   `json:"departing,omitempty"` // the volume is wanted for one
 
 	content io.Writer // takes the parts that follow replies
+	output  output    // takes what a command prints
 }
 
 type reply struct {
@@ -91,6 +94,9 @@ type reply struct {
 	Layout   driver.Layout `json:"layout,omitempty"`
 	Occupied bool          `json:"occupied,omitempty"` // there was no trial, because live sidecars have its ports
 	Binding  int           `json:"binding,omitempty"`  // the last one that a host knows which cannot wake a service
+
+	Output *api.ExecEvent `json:"output,omitempty"` // of a command
+	Status int            `json:"status,omitempty"` // with which it has exited
 
 	Usage  volume.Usage `json:"usage,omitzero"`
 	Room   int64        `json:"room,omitempty"`   // for a volume, in bytes
@@ -130,6 +136,8 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 			if _, err := io.CopyN(q.content, lines, a.Part); err != nil {
 				return reply{}, fmt.Errorf("the connection ended: %w", cmp.Or(context.Cause(ctx), err))
 			}
+		case a.Output != nil && q.output != nil:
+			q.output(api.ExecEvent{Stdout: a.Output.Stdout, Stderr: a.Output.Stderr})
 		case report != nil:
 			report(a.Progress)
 		}
@@ -165,6 +173,7 @@ func (r *Runtime) serve(conn net.Conn) {
 		}
 	}
 	q.content = partWriter{lines}
+	q.output = func(e api.ExecEvent) { send(reply{Output: &e}) }
 	a, err := r.answer(ctx, q, func(line string) { send(reply{Progress: line}) })
 	if a.Final = true; err != nil {
 		a.Error = err.Error()
@@ -194,6 +203,8 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opLayout && q.Version != nil && q.Version.check() == nil:
 		layout, err := r.host.findLayout(ctx, q.Version)
 		return reply{Layout: layout}, err
+	case q.Op == opExec && q.Exec != nil:
+		return r.host.execReply(ctx, q)
 	case q.Op == opWake:
 		return r.host.wakeReply(ctx, q.Service)
 	case q.Op == opPorts && q.Version != nil:

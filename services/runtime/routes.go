@@ -46,6 +46,9 @@ func (r *Runtime) Routes() []route.Route {
 		Method: http.MethodPost, Path: one + "/rollback", Summary: "Swaps the current and the previous version of a service.",
 		Permission: authz.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
 	}, {
+		Method: http.MethodPost, Path: one + "/exec", Summary: "Runs a command beside an instance, and streams its output and exit status as lines of JSON.",
+		Permission: authz.Admin, Handler: route.Handler{Serve: r.postExec, Request: route.Of[api.ExecRequest](), Response: events},
+	}, {
 		Method: http.MethodGet, Path: one + "/logs", Summary: "Gathers the log of a service from all hosts.",
 		Permission: authz.Admin, Limit: route.Unlimited, Handler: route.Returns(r.getLogs),
 		Query: []route.Param{route.String("cursor", "The field next of an earlier response.")},

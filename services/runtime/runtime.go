@@ -25,6 +25,7 @@ import (
 	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/fact"
+	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/engine"
 	"github.com/erwik/erwik/services/runtime/volume"
@@ -90,6 +91,7 @@ type Runtime struct {
 	cfg        Config
 	self       storage.NodeID
 	table      deploymentTable
+	commands   *record.Table[commandRecord]
 	facts      *fact.Table[hostEntry]
 	host       *host
 	volumes    volume.Folder
@@ -147,6 +149,7 @@ func Open(cfg Config) (*Runtime, error) {
 		r.logs.copy = newLogCopy(cfg.Logger)
 	}
 	r.table, r.host = openDeployments(cfg.Store), newHost(r)
+	r.commands = record.Open[commandRecord](cfg.Store, commandRecordType)
 	r.Volumes = &VolumeReport{r: r}
 	if _, err := r.reserve(); err != nil {
 		return nil, errors.Join(err, r.Close())
@@ -181,7 +184,7 @@ func (r *Runtime) Drain(limit time.Duration) {
 // Close ends all builds and guests, and waits for them.
 func (r *Runtime) Close() error {
 	r.tasks.Stop(errClosed)
-	return r.table.Close()
+	return errors.Join(r.table.Close(), r.commands.Close())
 }
 
 // claim lets one job of a name run at a time.

@@ -121,7 +121,8 @@ func (r *Runtime) holdDespite(ctx context.Context, service string, goesOn func(e
 			}
 			return func() error { use.Unlock(); return nil }, nil
 		}
-		if i.hasServed() { // before, it may not have started all its processes, and a pause would count against its start
+		// Before it serves, it may not have started all its processes, and a pause would count against its start.
+		if i.hasServed() && i.commandCount.Load() == 0 {
 			return i.pause(ctx, use.Unlock)
 		}
 		use.Unlock()

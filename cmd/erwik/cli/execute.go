@@ -43,6 +43,19 @@ type usageError struct{ error }
 // [Silent].
 type silentError struct{ error }
 
+// exitError carries the exit status of another program; see [Exit].
+type exitError int
+
+func (e exitError) Error() string { return fmt.Sprint("exit status ", int(e)) }
+
+// Exit returns the result of a command that ends with the status of another program, and prints nothing more.
+func Exit(status int) error {
+	if status == ExitOK {
+		return nil
+	}
+	return exitError(status)
+}
+
 // Usage marks err as a mistake in the command line. The program then prints err and a pointer to the command's help,
 // and ends with [ExitUsage].
 func Usage(err error) error { return usageError{err} }
@@ -59,6 +72,9 @@ func (env *Env) Execute(ctx context.Context, root *cobra.Command, args []string)
 	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return ExitOK
+	}
+	if status, ok := errors.AsType[exitError](err); ok {
+		return int(status)
 	}
 	var silent silentError
 	if errors.As(err, &silent) {

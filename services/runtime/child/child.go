@@ -74,6 +74,8 @@ type Commands struct {
 	// Links are written back while the commands run, and after their end, even if the node has died.
 	Links     volume.Links
 	LinksLock string // a file that whoever does that keeps locked
+	// IsAttached is set by [Attach].
+	IsAttached bool
 	// Confine applies to the steps. They run below a second child, because a confined one cannot see its descendants.
 	Confine *Confinement
 }
@@ -121,7 +123,24 @@ type Process struct {
 }
 
 // Start starts a child whose output goes to log. The caller must Stop it.
-func Start(job Job, log io.Writer) (*Process, error) {
+func Start(job Job, log io.Writer) (*Process, error) { return start(job, nil, log) }
+
+// Attach is Start for steps whose output and exit status are the child's own, as with a shell; see [StatusOf].
+func Attach(c *Commands, stdout, stderr *os.File) (*Process, error) {
+	c.IsAttached = true
+	return start(Job{Commands: c}, stdout, stderr)
+}
+
+// StatusOf returns the exit status in the result of a process, unless that has failed in another way.
+func StatusOf(err error) (status int, hasExited bool) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
+		return exit.ExitCode(), true
+	}
+	return 0, err == nil
+}
+
+// start takes nil for stdout if the child reports its failure there.
+func start(job Job, stdout, stderr io.Writer) (*Process, error) {
 	self, err := ownprocess.Program()
 	if err != nil {
 		return nil, err
@@ -130,7 +149,7 @@ func Start(job Job, log io.Writer) (*Process, error) {
 	if job.Commands != nil {
 		p.grace = job.Commands.TotalGrace()
 	}
-	p.cmd.Args[0], p.cmd.Stderr = "erwik", log
+	p.cmd.Args[0], p.cmd.Stdout, p.cmd.Stderr = "erwik", stdout, stderr
 	p.cmd.Env = []string{"GOTRACEBACK=none", "GOGC=400"} // a collection would delay the start, and each call leaves a VM behind
 	p.cmd.SysProcAttr, p.cmd.WaitDelay = attributes(p.sandbox), time.Second
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
@@ -153,7 +172,9 @@ func (p *Process) run(started chan<- error) {
 	defer runtime.UnlockOSThread()
 	defer close(p.done)
 	var failure strings.Builder
-	p.cmd.Stdout = &failure
+	if p.cmd.Stdout == nil {
+		p.cmd.Stdout = &failure
+	}
 	err := p.cmd.Start()
 	if started <- err; err != nil {
 		return

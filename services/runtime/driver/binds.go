@@ -44,10 +44,14 @@ func (l layer) volumeFlags(ctx context.Context, p *Program) (flags []string, err
 	for _, target := range slices.Sorted(maps.Keys(binds)) {
 		flags = append(flags, "--mount=type=bind,"+csvField("source="+binds[target])+","+csvField("target="+target))
 	}
-	if p.replacesUser() {
-		flags = append(flags, fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid()))
+	return append(flags, p.userFlags()...), nil
+}
+
+func (p *Program) userFlags() []string {
+	if !p.replacesUser() {
+		return nil
 	}
-	return flags, nil
+	return []string{fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid())}
 }
 
 // replacesUser reports whether containers run as the node's user, who must be able to back up and delete their files.

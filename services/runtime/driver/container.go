@@ -59,6 +59,7 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 		l.containers = append(l.containers, fmt.Sprintf("%s-%d", l.claim.Name, n+1))
 	}
 	g.files, g.containers, g.caveat = l, l.containers, caveatOf(p, l.images)
+	g.exec = func(ctx context.Context, command Command) (int, error) { return l.exec(ctx, *p, command) }
 	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Grace: p.Grace, Lock: p.Lock}
 	c.Containers, err = l.planRuns(ctx, p, g)
 	return child.Job{Commands: c}, err

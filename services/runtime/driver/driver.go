@@ -140,9 +140,10 @@ type Guest struct {
 	network, address string
 	cleanup          []func()
 	containers       []string
-	files            workspace       // nil in a sandbox
-	commands         *child.Commands // of a process
-	releaseLinks     func() error    // during its pause; may be nil
+	files            workspace                                              // nil in a sandbox
+	commands         *child.Commands                                        // of a process
+	exec             func(context.Context, Command) (status int, err error) // nil in a sandbox
+	releaseLinks     func() error                                           // during its pause; may be nil
 
 	// Only containers have these.
 	published       []Port

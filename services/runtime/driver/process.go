@@ -53,6 +53,7 @@ func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, e
 	c := &child.Commands{Dir: home, Env: env, Grace: p.Grace, Lock: p.Lock}
 	c.Links, c.LinksLock = files.links, filepath.Join(p.Dir, "links.lock")
 	g.files, g.commands = files, c
+	g.exec = func(ctx context.Context, command Command) (int, error) { return execIn(ctx, *c, command) }
 	if p.OneOff {
 		c.Steps = [][]string{p.Command}
 		return child.Job{Commands: c}, err

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"os/signal"
 	"runtime"
 	"runtime/debug"
@@ -34,11 +35,30 @@ func Main() int {
 	if err == nil {
 		return 0
 	}
+	if job.Commands != nil && job.Commands.IsAttached {
+		return shellStatus(err)
+	}
 	fmt.Print(err)
 	if child.IsFault(err) {
 		return child.FaultStatus
 	}
 	return 1
+}
+
+// shellStatus returns the status with which a shell ends after this failure of a step, and prints what a shell would.
+func shellStatus(err error) int {
+	const notStarted, signalled = 127, 128
+	if status, hasExited := child.StatusOf(err); hasExited {
+		return status
+	}
+	if errors.Is(err, context.Canceled) { // the node knows why it has stopped the step
+		return signalled + int(syscall.SIGTERM)
+	}
+	fmt.Fprintln(os.Stderr, "erwik:", err)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		return signalled + int(exit.Sys().(syscall.WaitStatus).Signal())
+	}
+	return notStarted
 }
 
 func do(job child.Job) error {

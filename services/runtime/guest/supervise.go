@@ -67,6 +67,9 @@ func runConfined(c *child.Commands) error {
 
 func runSteps(ctx context.Context, c *child.Commands, f *family) error {
 	output := os.Stderr
+	if c.IsAttached {
+		output = os.Stdout
+	}
 	if c.Output != "" {
 		var err error
 		if output, err = os.Create(c.Output); err != nil {

@@ -157,6 +157,7 @@ erwik service run ./shop --driver process --command ./serve --volume --yes --dat
 erwik service ps
 erwik service register echo --address :9000 --check http:/health
 erwik service logs hello --data wiki
+erwik service exec shop --data wiki -- sh -c 'ls "$DATA_DIR"'
 erwik service redeploy hello --env MODE=live --max 2 --data wiki
 erwik service rollback hello --data wiki
 erwik service stop hello --data wiki

@@ -25,7 +25,7 @@ import (
 
 func (a app) serviceCommand() *cobra.Command {
 	c := cli.Parent(&cobra.Command{Use: "service", Short: "Deploy or register programs, and see where they run"})
-	helpcmd.AddCommandGroup(c, "Commands for services that the mesh runs", append(a.deploymentCommands(), a.serviceExport())...)
+	helpcmd.AddCommandGroup(c, "Commands for services that the mesh runs", append(a.deploymentCommands(), a.serviceExec(), a.serviceExport())...)
 	helpcmd.AddCommandGroup(c, "Commands for programs that you run yourself", a.serviceRegister(), a.serviceRemove())
 	helpcmd.AddCommandGroup(c, "Commands for both", a.serviceList(), a.serviceDescribe(), a.serviceWatch())
 	return c
