@@ -120,8 +120,8 @@ func TestRuntimeImageMeetsItsHost(t *testing.T) {
 	script := fmt.Sprintf("#!/bin/sh\nexec setpriv --bounding-set=-all --inh-caps=-all %q \"$@\"\n", harness.Binary())
 	harness.NoError(t, os.WriteFile(n.Binary, []byte(script), 0o700))
 	n.Start("--runtime", "container", "--backup-dir", t.TempDir(), "--backup-every", "2s").AwaitReady()
+	checkImagesGoWithVersions(t, e, n) // first, because a refused deployment leaves its image for an hour
 	checkHiddenFiles(t, n)
-	checkImagesGoWithVersions(t, e, n)
 
 	out := n.MustOperate("run", "image:web", "--name", "store", "--mount", "/www")
 	harness.WantText(t, out, "lacks the capabilities CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_FOWNER")
@@ -153,7 +153,7 @@ func checkHiddenFiles(t *testing.T, n *harness.Node) {
 	harness.WantText(t, n.MustOperate("run", source, "--name", "first", "--mount", "uploads", "--yes"), warning)
 
 	// A wider mount keeps what a narrower one has, and gets the rest from the image.
-	n.MustOperate("run", source, "--name", "wider", "--mount", "/data/uploads")
+	n.MustOperate("run", source, "--name", "wider", "--mount", "/data/uploads", "--yes")
 	n.AwaitServed("wider/uploads/kept", "")
 	harness.NoError(t, os.WriteFile(filepath.Join(n.Dir, "volumes/wider/data/uploads/photo"), []byte("mine"), 0o644))
 	n.MustOperate("redeploy", "wider", "--mount", "/data")
