@@ -7,9 +7,18 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/state/record/recordtest"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
+
+func openStore(t *testing.T) *storage.Store {
+	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { store.Close() })
+	return store
+}
 
 func wantLimit(t *testing.T, err error) {
 	t.Helper()
@@ -19,7 +28,7 @@ func wantLimit(t *testing.T, err error) {
 }
 
 func TestHeldFilesAreBounded(t *testing.T) {
-	table, err := openHeld(recordtest.New(t, 1).Stores[0], t.TempDir())
+	table, err := openHeld(openStore(t), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +51,7 @@ func TestHeldFilesAreBounded(t *testing.T) {
 }
 
 func TestLocksAreBoundedAndExpire(t *testing.T) {
-	table, err := openLocks(recordtest.New(t, 1).Stores[0])
+	table, err := openLocks(openStore(t))
 	if err != nil {
 		t.Fatal(err)
 	}
