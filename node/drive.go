@@ -68,3 +68,5 @@ func (w eraseWiki) KeptFolders(isWanted func(text string) bool) ([]string, error
 func (w eraseWiki) EndEmptiedFolders(ctx context.Context, paths []string) error {
 	return w.node.wiki.Readers.Folders().EndEmptied(ctx, paths)
 }
+
+func (w eraseWiki) SaveTemporaryFiles(ctx context.Context) error { return w.node.drive.Forget(ctx) }

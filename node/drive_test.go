@@ -122,6 +122,7 @@ func TestDriveConditions(t *testing.T) {
 		d.ann.must(412, "PUT", path, "three", "If-Match", first)
 		d.ann.must(412, "PUT", path, "three", "If", "(["+first+"])")
 		d.ann.must(412, "DELETE", path, "", "If-Match", first)
+		d.ann.must(412, "PUT", path, "three", "If-Unmodified-Since", "Mon, 02 Jan 2017 00:00:00 GMT")
 		d.ann.must(400, "PUT", path, "three", "If", "(")
 		d.ann.must(204, "PUT", path, "three", "If", "<"+onDrive(path)+"> (["+second+"])") // so her older base does not count
 		d.bob.wantFile(path, "three")
@@ -146,6 +147,7 @@ func TestOutdatedSaveKeepsBothVersions(t *testing.T) {
 			d.bob.put("Budget.xlsx", "first")
 			d.ann.wantFile("Budget.xlsx", "first")
 			d.bob.put("Budget.xlsx", "bob's")
+			d.ann.must(206, "GET", "Budget.xlsx", "", "Range", "bytes=0-0") // as a file manager does, for the type
 			d = d.restart()
 			d.ann.put("Budget.xlsx", "ann's")
 			d.ann.put("Budget.xlsx", "ann's, longer")
@@ -201,6 +203,22 @@ func TestSaveAfterARename(t *testing.T) {
 	d.ann.wantFile("Invoice.pdf", "first")
 	d.ann.wantFile("Offer.odt", "third")
 	d.ann.wantFile("Minutes.md", text+"\nfour\n")
+}
+
+func TestSaveAfterTheRenameOfItsFolder(t *testing.T) {
+	t.Parallel()
+	d := newDriveTeam(t, Config{})
+	d.bob.put("Acme/Offer.odt", "first")
+	d.bob.put("Acme/Notes.md", "one\n")
+	d.bob.wantFile("Acme/Notes.md", "one\n")
+	lock := d.bob.lock("Acme/Offer.odt")
+	d.annsToken.move("Acme/", "Apex")
+	d.bob.must(201, "PUT", "Acme/Offer.odt", "second", lock...)
+	d.bob.must(201, "PUT", "Acme/Notes.md", "one\n\ntwo\n")
+	d.ann.wantTree("Apex/", "Apex/Notes.md", "Apex/Offer.odt")
+	d.ann.wantFile("Apex/Offer.odt", "second")
+	d.ann.wantFile("Apex/Notes.md", "one\n\ntwo\n")
+	d.bob.must(201, "MKCOL", "Acme", "")
 }
 
 func TestMovesOnTheDriveAddNoReader(t *testing.T) {

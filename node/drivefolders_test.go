@@ -89,7 +89,7 @@ func TestEmptyFoldersObeyRules(t *testing.T) {
 	d.bob.wantTree()
 
 	d.annsToken.want(303, "POST", "/People/Layoffs", "action=move&to=People/Plans")
-	d.annsToken.want(201, "POST", "move", `{"from": "People/Plans/", "to": "People/Old"}`)
+	d.annsToken.want(200, "POST", "move", `{"from": "People/Plans/", "to": "People/Old"}`)
 	d.ann.wantTree("People/", "People/Old/")
 
 	eve := d.operator.addExternal("eve", api.RoleEditor).mount()

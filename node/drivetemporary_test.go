@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // saveInSteps runs a script of requests, in which F stands for the file. A PUT sends content.
@@ -102,6 +104,8 @@ func TestDriveForgetsWhatIsErased(t *testing.T) {
 	d.ann.put("Router.md", "mixed\r\nline ends\n"+leaked)
 	d.ann.put("Router.txt", leaked)
 	d.ann.saveInSteps("PUT Router.md~; PUT ~WRD0000.tmp; COPY Router.md Router.bak", "", leaked)
+	d.ann.put("work.bak", "stays")
+	d.bob.put("Other/notes.tmp", leaked)
 	d.bob.put("Other/.gitignore", "stays")
 	d.bob.put("People/Mark.md", "a person")
 	d.bob.put("Clients/Mark/Passport.jpg", "a picture")
@@ -118,7 +122,28 @@ func TestDriveForgetsWhatIsErased(t *testing.T) {
 	d.ann.must(409, "PUT", "Router.txt", "from an open editor: "+leaked)
 	d.bob.must(409, "PUT", "Router.txt", leaked)
 	d.ann.letTimePass()
-	d.ann.wantTree("Clients/", "Clients/Markus/", "Other/", "Other/.gitignore", "Router.md")
+	d.ann.wantTree("Clients/", "Clients/Markus/", "Other/", "Other/.gitignore", "Router.md", "work.bak")
 	d.ann.wantFile("Router.md", "mixed\nline ends\n[erased]")
 	d.ann.put("Router.md", "now she has seen it")
+}
+
+func TestErasureReachesTemporaryFilesAtOtherNodes(t *testing.T) {
+	t.Parallel()
+	secret := cluster.NewSecret()
+	north := newDriveTeam(t, Config{Name: "north", Secret: secret})
+	south := north.at(start(t, Config{Name: "south", Secret: secret, Join: []string{north.ann.node.Addr().String()}}))
+	north.ann.put("Router.md", leaked)
+	north.ann.put("Mark.odt", "about a person")
+	south.bob.awaitTree("Mark.odt", "Router.md")
+	south.bob.put("Other/notes.tmp", "it is "+leaked)
+	south.bob.put("Other/work.bak", "stays")
+	north.operator.eraseText(leaked)
+	awaitErased(leaked, north.operator, south.operator)
+
+	south.bob.wantFile("Mark.odt", "about a person")
+	south.bob.saveInSteps("PUT Mark.odt.bak; PUT ~WRD0000.tmp", "", "about a person, edited")
+	north.operator.erase(api.EraseRequest{Kind: api.EraseFile, Path: "Mark.odt"})
+	timing.Until(t, "south has the second erasure", func() bool { return len(south.operator.erasures()) == len(north.operator.erasures()) })
+	awaitErased("about a person", north.operator, south.operator)
+	south.bob.wantTree("Other/", "Other/work.bak", "Router.md")
 }

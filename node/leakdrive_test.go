@@ -79,6 +79,10 @@ func checkDriveCopiesLeakNoWord(t *testing.T) {
 	for file, word := range map[string]string{"Pay.md": "word1x", "Budget.xlsx": "word2x"} {
 		d.ann.put(file, word)
 		d.ann.saveInSteps("PUT @.bak; PUT @~; PUT .@.swp; PUT #@#; COPY @ @.tmp; PUT ~WRD-of-@.tmp", file, word)
+		for _, name := range []string{"XXaJBOeu", "tmpab_12xyz", "Qw3rT", "@.AbCdEf", "@.crswap", "@___jb_tmp___", "@-unknown-program"} {
+			d.ann.saveInSteps("PUT "+name+"; MOVE "+name+" @", file, word+", edited")
+			d.ann.put(file, word)
+		}
 		d.ann.transfer(403, "COPY", file, "Copy of "+file)
 		d.ann.transfer(403, "MOVE", file+".bak", "Copy of "+file)
 		d.ann.must(403, "PUT", "Copy of "+file, word)
@@ -92,6 +96,7 @@ func checkDriveCopiesLeakNoWord(t *testing.T) {
 		t.Errorf("got %q, want all 16 copies, their 3 originals, and 2 folders", d.ann.tree(""))
 	}
 	d.bob.wantTree()
+	d.bobsToken.wantDeletedFiles()
 	if files := decoded[api.List[api.File]](t, d.bobsToken.want(200, "GET", "files", "")).Items; len(files) > 0 {
 		t.Errorf("bob gets the files %v, want none", files)
 	}

@@ -136,6 +136,9 @@ func (s *Service) countWhole(r *ledger.Record) (count int) {
 }
 
 func (s *searchPass) selectLate(ctx context.Context, r *ledger.Record) (*selection.Selection, error) {
+	if err := s.cfg.Wiki.SaveTemporaryFiles(ctx); err != nil { // they are late edits
+		s.cfg.Logger.Warn("save the files under temporary names", "err", err) // the erasure is done only when this succeeds
+	}
 	late, err := s.selector.Late(ctx, r, s.texts)
 	if err != nil {
 		return nil, err

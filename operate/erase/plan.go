@@ -102,8 +102,8 @@ func (s *Service) stillHaving(selected *selection.Selection) ([]i18n.Message, er
 	if err != nil {
 		return nil, err
 	}
-	if len(temporary) > 0 && selected.Kind == api.EraseText {
-		all = append(all, i18n.Format("the drive has these files under temporary names, which were not searched; erase again in ten minutes: %s", words.List(temporary)))
+	if len(temporary) > 0 && !selected.Tidies() {
+		all = append(all, i18n.Format("the drive has these files under temporary names; the erasure saves them, and drops those that are copies of what it erases: %s", words.List(temporary)))
 	}
 	accounts, err := s.cfg.Wiki.Accounts(selected.Pattern.Has)
 	if len(accounts) > 0 {

@@ -40,6 +40,11 @@ func (s *Service) erase(ctx context.Context, by authz.Principal, request api.Era
 		return nil, err
 	}
 	defer release()
+	if request.Yes && request.Kind == api.EraseText { // so that they are searched
+		if err := s.cfg.Wiki.SaveTemporaryFiles(ctx); err != nil {
+			return nil, err
+		}
+	}
 	selected, err := s.selectFor(ctx, request)
 	if errors.Is(err, selection.ErrTooMany) || err == nil && len(selected.Targets) > selection.MaxCommits {
 		return nil, errTooMany

@@ -64,6 +64,8 @@ type Wiki interface {
 	EndEmptiedFolders(ctx context.Context, paths []string) error
 	// TemporaryFiles returns the files that this node holds under temporary names. No commit has them yet.
 	TemporaryFiles() ([]string, error)
+	// SaveTemporaryFiles gives them commits, except those that may stem from what is erased now.
+	SaveTemporaryFiles(context.Context) error
 }
 
 // Git is the branch main.

@@ -132,8 +132,12 @@ func (s *session) knownHeads(path string) []storage.Hash {
 }
 
 // noteFetched makes an entry the base of the sender's next save. Under a lock, that is only the revision which was current
-// when it was locked: some programs lock before they read, and a preview may read what the program has not.
-func (s *session) noteFetched(e *entry) error {
+// when it was locked: some programs lock before they read, and a preview may read what the program has not. A part of
+// a file replaces no base, since file managers read one to tell its type.
+func (s *session) noteFetched(e *entry, isWhole bool) error {
+	if k, err := s.recall(e.path); err != nil || !isWhole && len(k.Heads) > 0 {
+		return err
+	}
 	if l, isLocked := s.ownLock(e.path); isLocked && slices.Equal(l.Opened, e.heads) {
 		if err := s.drive.locks.setBase(l, e.base); err != nil {
 			return err

@@ -30,6 +30,10 @@ func (q *request) checkConditions(e *entry, changes ...change) (isStated bool, e
 	if err := server.CheckMatch(q.r, etag); err != nil {
 		return false, err
 	}
+	since, err := http.ParseTime(q.r.Header.Get("If-Unmodified-Since")) // RFC 9110 has an invalid date ignored
+	if err == nil && q.r.Header.Get("If-Match") == "" && e != nil && !e.isFolder && e.modified.Truncate(time.Second).After(since) {
+		return false, refuse(http.StatusPreconditionFailed, "changed", "read it again", "%.200q has changed since that date", e.path)
+	}
 	lists, err := parseIf(q.r)
 	if err != nil {
 		return false, err

@@ -105,9 +105,9 @@ func (d *Drive) shareLocks(ctx context.Context) error {
 }
 
 // Forget returns when the drive has no copy of what is erased. Held files that may stem from an erased revision are
-// dropped. The others enter the wiki at once, where the next erasure finds them.
+// dropped. The others enter the wiki at once, so that an erasure can search them.
 func (d *Drive) Forget(ctx context.Context) error {
 	d.forms.sent.Clear()
 	d.properties.byFile.Clear()
-	return d.KeepDue(ctx, time.Now().Add(lockFileTime))
+	return d.KeepDue(ctx, time.Now().Add(heldTime))
 }

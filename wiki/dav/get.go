@@ -36,7 +36,8 @@ func (q *request) get() error {
 		bytesOf = file
 	}
 	if q.r.Method == http.MethodGet && e.isStored() {
-		if err := q.noteFetched(e); err != nil { // a full disk must not stop reading
+		first, last := files.FirstRange(q.r, e.size)
+		if err := q.noteFetched(e, first == 0 && last == e.size-1); err != nil { // a full disk must not stop reading
 			q.view.Log.Warn("note which revision a client has fetched", "err", err)
 		}
 	}

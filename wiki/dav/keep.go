@@ -50,7 +50,7 @@ func (s *session) keep(path string, now time.Time) error {
 	if e == nil || h.IsFolder || isDisposable(path) {
 		return s.drive.held.drop(h)
 	}
-	if isTainted, err := s.mayHoldErased(h); isTainted || err != nil {
+	if isTainted, err := s.mayHoldErased(e); isTainted || err != nil {
 		if err != nil {
 			return err
 		}
@@ -139,18 +139,25 @@ func (s *session) narrow(source, path string) error {
 }
 
 // mayHoldErased reports whether a held file may stem from an erased revision: the one that it was made of, or one that its
-// sender has just had from the same folder.
-func (s *session) mayHoldErased(h heldFile) (bool, error) {
+// sender has just had of its original. A random name may stand for any file of its folder.
+func (s *session) mayHoldErased(e *entry) (bool, error) {
 	erasures := s.view.Pages.Erasures()
 	if erasures.Now().IsEmpty() {
 		return false, nil
 	}
-	folder, _ := placeOf(h.Path)
-	rows, err := s.drive.bases.read(knownInFolder(h.By.Token, folder))
+	var prefix string
+	if folder, title := placeOf(e.path); s.sourceOf(e) != "" {
+		prefix = knownKey(s.sender().Token, s.sourceOf(e))
+	} else if randomName.MatchString(title) {
+		prefix = knownInFolder(s.sender().Token, folder)
+	} else {
+		return false, nil
+	}
+	rows, err := s.drive.bases.read(prefix)
 	for _, k := range rows {
 		if k.isRecent() && erasures.Check(k.Heads...) != nil {
 			return true, nil
 		}
 	}
-	return erasures.Check(h.Base...) != nil, err
+	return erasures.Check(e.held.Base...) != nil, err
 }

@@ -19,7 +19,7 @@ func (q *request) mkcol() error {
 	if err := q.checkNewFolder(q.path); err != nil {
 		return err
 	}
-	if _, err := q.checkConditions(nil, change{q.path, true}); err != nil {
+	if _, err := q.checkConditions(nil, change{path: q.path}, change{path: parentOf(q.path)}); err != nil {
 		return err
 	}
 	if isInScratchFolder(q.path) {

@@ -79,9 +79,13 @@ func nameOf(path string) string {
 }
 
 var (
-	// scratchName matches what programs save under for a moment, beyond what a synced folder ignores: hidden files, the
-	// names of Excel and sed, backups, and parts.
-	scratchName = regexp.MustCompile(`^(\..*|[0-9A-F]{8}|sed[0-9A-Za-z]{6}|(?i:.*\.(bak|partial)))$`)
+	// randomName matches the names under which Word, Excel, LibreOffice, GNOME, sed, Perl and Python save for a moment. They
+	// do not tell of which file.
+	randomName = regexp.MustCompile(`^(~.*\.tmp|[0-9A-F]{8}(\.tmp)?|lu\w+\.tmp|\.goutputstream-\w+|(sed|XX)[0-9A-Za-z]{6}|tmp[a-z0-9_]{8}(\..*)?)$`)
+	// scratchName matches other such names, beyond what a synced folder ignores: hidden files, backups, and parts.
+	scratchName = regexp.MustCompile(`^\.|(?i:\.(bak|partial|crswap))$|___jb_(tmp|old)___$`)
+	// plainTitle matches a name with one ending of the usual length.
+	plainTitle = regexp.MustCompile(`^[^.]+\.\w{1,5}$`)
 	// scratchFolder matches the folders in which macOS prepares a document.
 	scratchFolder = regexp.MustCompile(`\.sb-[0-9a-f]{8}-\w{6}$`)
 	// sharedScratch matches the hidden folders in which systems collect files from anywhere on a drive.
@@ -91,7 +95,7 @@ var (
 // looksTemporary reports whether programs use a name like that of path only for a while.
 func looksTemporary(path string) bool {
 	title := titleOf(path)
-	return folder.IsTemporary(title) || scratchName.MatchString(title) || isInScratchFolder(path)
+	return folder.IsTemporary(title) || randomName.MatchString(title) || scratchName.MatchString(title) || isInScratchFolder(path)
 }
 
 func isInScratchFolder(path string) bool {

@@ -117,6 +117,9 @@ func (s *session) checkTarget(path string, old *entry) error {
 	if old != nil {
 		return nil
 	}
+	if k, err := s.recall(path); err != nil || len(k.Heads) > 0 && k.mayBeOpen() { // its folder may have been renamed
+		return err
+	}
 	return s.checkParent(path)
 }
 

@@ -24,10 +24,27 @@ func (s *session) isTemporary(path string) bool {
 		return true
 	}
 	wasPage := func(file string) bool { return isPage(file) && s.view.Pages.Holds(page.Name(nameOf(file))) }
-	if !looksTemporary(path) && filesys.DescribeStrayCopy(path, wasPage) == "" {
+	if !looksTemporary(path) && filesys.DescribeStrayCopy(path, wasPage) == "" && !s.mayCopyClosed(path) {
 		return false
 	}
 	return !s.view.Pages.Exists(nameOf(path))
+}
+
+// mayCopyClosed reports whether an unknown program may save a closed neighbor under a name: it extends the neighbor's, or it
+// has no ending and the sender has had that neighbor. In doubt it says yes, which only delays the file.
+func (s *session) mayCopyClosed(path string) bool {
+	title := titleOf(path)
+	if plainTitle.MatchString(title) {
+		return false
+	}
+	closed, err := s.closedNeighbors(path)
+	return err != nil || slices.ContainsFunc(closed, func(neighbor *entry) bool {
+		if strings.Contains(title, ".") {
+			return strings.HasPrefix(title, titleOf(neighbor.path))
+		}
+		k, err := s.recall(neighbor.path)
+		return err != nil || k.isRecent()
+	})
 }
 
 // placeOf returns the ordinary folder in which a temporary path lies, and its title there.

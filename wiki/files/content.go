@@ -195,9 +195,9 @@ func (c *fileContent) fetch(m storage.MissingChunk, patience time.Duration) (pas
 	return c.h.Mesh.ReadChunk(ctx, m, ahead)
 }
 
-// firstRange returns the first and the last byte that r asks for in its first range, of a file with size bytes. It only
-// decides what is fetched early, so it takes the whole file in doubt.
-func firstRange(r *http.Request, size int64) (first, last int64) {
+// FirstRange returns the first and the last byte that r asks for in its first range, of a file with size bytes. It takes
+// the whole file in doubt.
+func FirstRange(r *http.Request, size int64) (first, last int64) {
 	text, ok := strings.CutPrefix(r.Header.Get("Range"), "bytes=")
 	if !ok {
 		return 0, size - 1

@@ -19,7 +19,7 @@ type Download struct {
 // first byte that r needs cannot be had. The caller closes the result.
 func OpenDownload(view *server.View, w http.ResponseWriter, r *http.Request, v *page.FileVersion, etag string) (*Download, error) {
 	content := openContent(view, w, r, v)
-	first, last := firstRange(r, v.Manifest.Size)
+	first, last := FirstRange(r, v.Manifest.Size)
 	content.until = last
 	needsBytes := r.Method != http.MethodHead && !server.ETagMatches(r.Header.Get("If-None-Match"), etag)
 	if needsBytes && v.Manifest.Size > 0 {

@@ -155,7 +155,7 @@ func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	}
 	content := h.openFile(w, r, v)
 	defer content.Close()
-	first, last := firstRange(r, v.Manifest.Size)
+	first, last := FirstRange(r, v.Manifest.Size)
 	content.until = last
 	if r.Method == http.MethodHead {
 		content.until = first
