@@ -198,6 +198,7 @@ func TestSaveAfterARename(t *testing.T) {
 	d.bob.put("Open.odt", "third", open...)
 	d.bob.put("Notes.md", text+"\nfour\n")
 	d.bob.must(409, "PUT", "Hidden.odt", "second")
+	d.bob.must(404, "GET", "Locked.odt", "")
 	d.bob.must(409, "PUT", "Locked.odt", "second", locked...)
 	d.ann.wantTree("HR/", "HR/Hidden.odt", "HR/Locked.odt", "Invoice.pdf", "Minutes.md", "Offer.odt", "Scan.pdf")
 	d.ann.wantFile("Invoice.pdf", "first")
@@ -213,7 +214,8 @@ func TestSaveAfterTheRenameOfItsFolder(t *testing.T) {
 	d.bob.wantFile("Acme/Notes.md", "one\n")
 	lock := d.bob.lock("Acme/Offer.odt")
 	d.annsToken.move("Acme/", "Apex")
-	d.bob.must(201, "PUT", "Acme/Offer.odt", "second", lock...)
+	d.bob.wantFile("Acme/Offer.odt", "first") // only for the program that has it open
+	d.bob.must(204, "PUT", "Acme/Offer.odt", "second", lock...)
 	d.bob.must(201, "PUT", "Acme/Notes.md", "one\n\ntwo\n")
 	d.ann.wantTree("Apex/", "Apex/Notes.md", "Apex/Offer.odt")
 	d.ann.wantFile("Apex/Offer.odt", "second")

@@ -88,6 +88,34 @@ func TestTemporaryFilesAreKept(t *testing.T) {
 	}
 }
 
+func TestTemporaryFilesFollowRenames(t *testing.T) {
+	t.Parallel()
+	d := newDriveTeam(t, Config{})
+	for _, path := range []string{"Case/Brief.odt", "Case/work.bak", "Case/Empty/~WRD0000.tmp", "Pay.md", "Pay.md.bak", "Plan.dwg", "Plan.dwg.bak"} {
+		d.ann.put(path, "content of "+path)
+	}
+	for from, to := range map[string]string{"Case/": "HR/Case", "Pay": "HR/Pay", "-/files/Plan.dwg": "HR/Plan.dwg"} {
+		d.annsToken.move(from, to)
+	}
+	d.ann.letTimePass()
+	d.bob.wantTree()
+	d.ann.wantTree("HR/", "HR/Case/", "HR/Case/Brief.odt", "HR/Case/Empty/", "HR/Case/Empty/~WRD0000.tmp", "HR/Case/work.bak",
+		"HR/Pay.md", "HR/Pay/", "HR/Pay/Pay.md.bak", "HR/Plan.dwg", "HR/Plan.dwg.bak")
+}
+
+func TestTemporaryFilesOfOneNameAreBothKept(t *testing.T) {
+	t.Parallel()
+	d := newDriveTeam(t, Config{})
+	d.operator.restrict("Pay", "ann", "ann")
+	d.ann.put("Pay.md", "closed, and none of the others is its copy")
+	d.ann.put(".gitignore", "bin")
+	d.ann.put("same.bak", "ann's")
+	d.bob.put("same.bak", "bob's")
+	d.ann.letTimePass()
+	d.bob.wantTree(".gitignore", "same-2.bak", "same.bak")
+	d.bob.wantFile("same-2.bak", "bob's")
+}
+
 func TestRenameByWayOfATemporaryName(t *testing.T) {
 	t.Parallel()
 	d := newDriveTeam(t, Config{})

@@ -88,12 +88,12 @@ func checkDriveCopiesLeakNoWord(t *testing.T) {
 		d.ann.must(403, "PUT", "Copy of "+file, word)
 	}
 	d.ann.put("Later.md", "word3x")
-	d.ann.saveInSteps("PUT Pay.bak; PUT Pay.md.orig; PUT Pay.sync-conflict-20270109-100000-ABCDEFG.md; PUT Later.md.bak", "", "word4x")
+	d.ann.saveInSteps("PUT Pay.bak; PUT Budget.bak; PUT Pay.md.orig; PUT Pay.sync-conflict-20270109-100000-ABCDEFG.md; PUT Later.md.bak", "", "word4x")
 	d.ann.letTimePass()
 	d.operator.restrict("Later", "ann", "ann")
 
-	if got := len(d.ann.tree("")); got != 21 {
-		t.Errorf("got %q, want all 16 copies, their 3 originals, and 2 folders", d.ann.tree(""))
+	if got := len(d.ann.tree("")); got != 22 {
+		t.Errorf("got %q, want all 17 copies, their 3 originals, and 2 folders", d.ann.tree(""))
 	}
 	d.bob.wantTree()
 	d.bobsToken.wantDeletedFiles()

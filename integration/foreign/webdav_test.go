@@ -86,6 +86,11 @@ func TestLibreOfficeOverWebDAVTakesTurnsWithAFolder(t *testing.T) {
 	if all, own := len(strings.Split(strings.TrimSpace(log), "\n")), strings.Count(log, " ann"); all != 7 || own != 4 {
 		t.Errorf("got these revisions, want 7, and 4 of them by ann:\n%s", log)
 	}
+
+	north.AsOperator("file", "mv", "Budget.xlsx", "Plan.xlsx")
+	ann.do("add renamed", "done")
+	ann.do("close", "done")
+	ann.open(strings.Replace(address, "Budget", "Plan", 1), "writable", append(cells, "renamed")...)
 }
 
 // runScript runs commands of the shell, with the variables ADDRESS, TOKEN and DIR.

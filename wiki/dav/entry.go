@@ -31,8 +31,8 @@ type entry struct {
 
 	// copyOf is the path of the attachment, if the entry shows another of its versions in conflict.
 	copyOf string
-	// isPlaceholder says that there is only a lock.
-	isPlaceholder bool
+	// isPlaceholder says that there is only a lock. With isVacated, its file has left; see vacatedEntry.
+	isPlaceholder, isVacated bool
 }
 
 // isStored reports whether the entry, which may be nil, is a page or attachment of the wiki under its own name.
@@ -93,10 +93,25 @@ func (s *session) stat(path string) (*entry, error) {
 	if e, err := s.conflictedCopy(path); e != nil || err != nil {
 		return e, err
 	}
-	if l, isLocked := s.ownLock(path); isLocked && l.IsUnmapped {
+	l, isLocked := s.ownLock(path)
+	switch {
+	case isLocked && l.IsUnmapped:
 		return placeholder(l), nil
+	case isLocked && len(l.Base) > 0:
+		return s.vacatedEntry(l), nil
 	}
 	return nil, nil
+}
+
+// vacatedEntry stands for a locked file that somebody has renamed or deleted in the wiki. Its program must find it, or it
+// could not save: LibreOffice 7.4 crashes.
+func (s *session) vacatedEntry(l lock) *entry {
+	e, err := s.revisionEntry(l.Base)
+	if err != nil { // it is erased, or out of sight
+		e = placeholder(l)
+	}
+	e.path, e.isPlaceholder, e.isVacated = l.Path, true, true
+	return e
 }
 
 // placeholder returns the empty file that a lock on a free name has made. It stays out of the wiki.

@@ -18,6 +18,9 @@ func (q *request) get() error {
 	if e.isFolder {
 		return errMethod(q.r.Method, q.path)
 	}
+	if e.isVacated && len(e.base) == 0 && q.r.Method == http.MethodGet {
+		return errNotFound(q.path)
+	}
 	var bytesOf io.ReadSeeker = bytes.NewReader(e.text)
 	switch {
 	case e.version != nil:

@@ -1,12 +1,14 @@
 package dav
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -77,16 +80,27 @@ func isRefusal(err error) bool {
 	return err != nil && server.RouteErrorOf(err).Status < http.StatusInternalServerError
 }
 
-// keepAs saves a held file with the title of a path. Rules go by names, so the copy of a page goes below that page, and the
-// copy of an attachment that has a rule of its own gets one too.
+// keepAs saves a held file with the title of a path. Rules go by names, so the file follows its source or its folder if
+// those were renamed. The copy of a page goes below that page, and the copy of an attachment that has a rule of its own
+// gets one too.
 func (s *session) keepAs(e *entry, path string) error {
 	source, err := s.likelySourceOf(e)
 	if err != nil {
 		return err
 	}
+	title := page.Name(path).Title()
+	if renamed := s.renamedTo(source); renamed != "" {
+		source, path = renamed, inside(parentOf(renamed))+title
+	} else if path, err = s.alongWithFolder(path); err != nil {
+		return err
+	}
 	if isPage(source) {
-		path = strings.TrimSuffix(source, storage.PageSuffix) + "/" + page.Name(path).Title()
-	} else if source != "" && !e.held.Hides { // a rename takes the rule along
+		path = strings.TrimSuffix(source, storage.PageSuffix) + "/" + title
+	}
+	if path, err = s.pathOfOwn(path); err != nil {
+		return err
+	}
+	if source != "" && !isPage(source) && !e.held.Hides { // a rename takes the rule along
 		if err := s.narrow(source, path); err != nil {
 			return err
 		}
@@ -94,8 +108,55 @@ func (s *session) keepAs(e *entry, path string) error {
 	return s.takeHeld(e, path, manner{replaces: true})
 }
 
-// likelySourceOf is sourceOf, or else a closed neighbor that the sender has had, since names such as ~WRD0001.tmp tell
-// nothing. Of several, it takes the last, unless another has only some of its readers.
+// renamedTo returns the present path of the page or attachment that has left a path, which may be empty, or "".
+func (s *session) renamedTo(path string) string {
+	if path == "" || s.view.Pages.Exists(nameOf(path)) {
+		return ""
+	}
+	if name := s.view.Pages.RenamedTo(page.Name(nameOf(path))); name != "" {
+		return page.PathOf(string(name))
+	}
+	return ""
+}
+
+// alongWithFolder returns where a path lies now, if a folder above it is gone, and some of its files show where to.
+func (s *session) alongWithFolder(path string) (string, error) {
+	for folder, _ := placeOf(path); folder != ""; folder = parentOf(folder) {
+		if isThere, err := s.hasFolder(folder); isThere || err != nil {
+			return path, err
+		}
+		former, err := s.view.Store.Paths(folder+"/", "", page.MaxList)
+		if err != nil {
+			return "", err
+		}
+		slices.SortFunc(former, func(a, b storage.PathHeads) int { return cmp.Compare(b.NewestArrival(), a.NewestArrival()) })
+		for _, p := range former {
+			if moved, isAlike := strings.CutSuffix(s.renamedTo(p.Path), p.Path[len(folder):]); isAlike {
+				return moved + path[len(folder):], nil
+			}
+		}
+	}
+	return path, nil
+}
+
+// pathOfOwn returns a path, or the first with a number, at which nobody but the sender has saved last.
+func (s *session) pathOfOwn(wanted string) (string, error) {
+	ending := path.Ext(wanted)
+	for free, number := wanted, 2; ; number++ {
+		there, err := s.stored(free)
+		if err != nil || there == nil {
+			return free, err
+		}
+		last, err := s.view.Store.Commit(there.base[0])
+		if err != nil || scoped.UserOf(last) == s.sender().User {
+			return free, err
+		}
+		free = fmt.Sprintf("%s-%d%s", strings.TrimSuffix(wanted, ending), number, ending)
+	}
+}
+
+// likelySourceOf is sourceOf, or else a closed neighbor: one with the same name but for its ending, or one that the sender
+// has had, if the name tells nothing. Of several, it takes the last, unless another has only some of its readers.
 func (s *session) likelySourceOf(e *entry) (source string, err error) {
 	if source := s.sourceOf(e); source != "" {
 		return source, nil
@@ -104,6 +165,13 @@ func (s *session) likelySourceOf(e *entry) (source string, err error) {
 	closed, err := s.closedNeighbors(inside(folder) + title)
 	if err != nil {
 		return "", err
+	}
+	stemOf := func(title string) string { return strings.TrimSuffix(title, path.Ext(title)) }
+	if i := slices.IndexFunc(closed, func(other *entry) bool { return stemOf(titleOf(other.path)) == stemOf(title) }); i >= 0 {
+		return closed[i].path, nil
+	}
+	if strings.Contains(title, ".") && !randomName.MatchString(title) {
+		return "", nil
 	}
 	had := map[string]time.Time{}
 	for _, neighbor := range closed {

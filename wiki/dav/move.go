@@ -60,6 +60,8 @@ func (q *request) destination() (string, error) {
 func (q *request) checkTransfer(from *entry, to string, old *entry) (err error) {
 	isMove := q.r.Method == "MOVE"
 	switch depth := q.r.Header.Get("Depth"); {
+	case from.isVacated:
+		return errNotFound(from.path)
 	case from.isFolder && depth != "" && depth != "infinity" && (isMove || depth != "0"):
 		return errHeader("Depth", "must be infinity for a folder")
 	case isWithin(from.path, to), from.isFolder && isWithin(to, from.path):

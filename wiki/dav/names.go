@@ -81,7 +81,7 @@ func nameOf(path string) string {
 var (
 	// randomName matches the names under which Word, Excel, LibreOffice, GNOME, sed, Perl and Python save for a moment. They
 	// do not tell of which file.
-	randomName = regexp.MustCompile(`^(~.*\.tmp|[0-9A-F]{8}(\.tmp)?|lu\w+\.tmp|\.goutputstream-\w+|(sed|XX)[0-9A-Za-z]{6}|tmp[a-z0-9_]{8}(\..*)?)$`)
+	randomName = regexp.MustCompile(`^(.*\.tmp|[0-9A-F]{8}|\.goutputstream-\w+|(sed|XX)[0-9A-Za-z]{6}|tmp[a-z0-9_]{8}(\..*)?)$`)
 	// scratchName matches other such names, beyond what a synced folder ignores: hidden files, backups, and parts.
 	scratchName = regexp.MustCompile(`^\.|(?i:\.(bak|partial|crswap))$|___jb_(tmp|old)___$`)
 	// plainTitle matches a name with one ending of the usual length.

@@ -89,7 +89,7 @@ func (q *request) checkPut() (old *entry, m manner, err error) {
 		return nil, m, err
 	}
 	stated, err := q.checkConditions(old, change{q.path, old == nil})
-	if stated && old != nil {
+	if stated && old != nil && !old.isPlaceholder {
 		m.replaces, m.onlyAt = true, old.heads
 	}
 	return old, m, err
