@@ -172,6 +172,7 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 
 // uploadPart saves the file of a form.
 func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, part *multipart.Part) error {
+	fields = withAuthor(r, fields)
 	h, err := h.authorize(w, r, fields)
 	if err != nil {
 		return err
@@ -229,6 +230,7 @@ func uploadName(fixed page.FileName, fields url.Values, chosen string) (page.Fil
 
 // fileAction does what a form without a file asks for.
 func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
+	form = withAuthor(r, form)
 	h, err := h.authorize(w, r, form)
 	if err != nil {
 		return err
@@ -259,11 +261,18 @@ func inPlainWords(err error) error {
 	return err
 }
 
-// authorize returns the handler for the sender of a form. A form without an author gets the name that the browser keeps.
-func (h *Handler) authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
+// withAuthor gives a form without an author the name that the browser keeps. It changes a copy, since a refusal finds its
+// form by the fields that were sent.
+func withAuthor(r *http.Request, form url.Values) url.Values {
+	form = form.Clone()
 	if !form.Has("author") {
 		form.Set("author", layout.TypedName(r))
 	}
+	return form
+}
+
+// authorize returns the handler for the sender of a form.
+func (h *Handler) authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
 	view, err := h.Authorize(w, r, form)
 	return &Handler{view}, err
 }
