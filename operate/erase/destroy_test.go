@@ -22,7 +22,7 @@ import (
 
 const secret = "zq7kfplm2xw9vbnr4tj"
 
-// plainWiki has pages with one head, no comments, and no pushes. Package node tests with a whole wiki.
+// plainWiki has pages with one head, and no comments, pushes or temporary files. Package node tests with a whole wiki.
 type plainWiki struct {
 	Wiki
 	Git
@@ -36,6 +36,8 @@ func (plainWiki) View(_ context.Context, g selection.Graph, heads []storage.Hash
 func (plainWiki) Prepare(context.Context, []storage.Hash, api.GitErasure) (api.MainRewrite, []storage.Hash, error) {
 	return api.MainRewrite{}, nil, nil
 }
+
+func (plainWiki) SaveTemporaryFiles(context.Context) error { return nil }
 
 func (plainWiki) Search(context.Context, string) (map[string]bool, uint64) {
 	return nil, math.MaxUint64
