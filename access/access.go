@@ -3,7 +3,7 @@
 // Users, groups, tokens and rules are records, so every node decides alone, also during a partition. The parts are
 // packages below this one. Each imports only those in lower rows:
 //
-//	invitations  guests  personal
+//	invitations  guests  personal  apps
 //	logins  accounts  rules
 //	sso
 //	links
@@ -12,7 +12,7 @@
 //	audit  age
 //
 // A part that calls one of the three upper rows declares a small interface for it, which [Open] fills. Packages guests
-// and personal also need the wiki, so the node opens them.
+// and personal also need the wiki, and apps the runtime, so the node opens them.
 package access
 
 import (

@@ -51,3 +51,6 @@ func (c *Control) Rulebook(by authz.Principal) (authz.Rulebook, error) { return 
 func (c *Control) NoteActivity(ctx context.Context, by authz.Identity, topic string, action i18n.Message) error {
 	return c.Audit.NoteActivity(ctx, by, topic, action)
 }
+
+// NamesUser reports whether a request has the header by which a proxy names a user, whether or not that counts.
+func (c *Control) NamesUser(r *http.Request) bool { return c.sso.NamesUser(r) }

@@ -99,9 +99,13 @@ func (n *Node) openAccessWeb() error {
 	survey := n.surveyOfCopies()
 	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) && !personal.IsParent(folder) }
 	receipts := receipt.Collector{Store: n.store, Mesh: accessMesh{n.member}}
+	var err error
+	if n.gate, err = n.newGate(); err != nil {
+		return err
+	}
 	n.accessWeb = accessweb.New(accessweb.Config{
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
-		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Audit: n.access.Audit, Age: n.access.Age,
+		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Apps: n.gate, Audit: n.access.Audit, Age: n.access.Age,
 		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
 		Open: s.Open, InFarm: s.hosted(), Renewing: n.services.Renewing,
 		Brand:     n.brand,

@@ -51,7 +51,7 @@ func (s *Config) evaluator() policy.Evaluator {
 // interceptor is the gateway or, in a farm, the guard that lets only the farm and the operator in.
 func (n *Node) interceptor() route.Interceptor {
 	if !n.cfg.hosted() {
-		return registry.Gateway(namingProxy{deferringProxy{n.services, n.broker}, n.runtime}, n.toll.Identify)
+		return registry.Gateway(namingProxy{deferringProxy{n.services, n.broker}, n.runtime}, n.toll.Identify, n.gate)
 	}
 	return func(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get(api.FarmHeader)), []byte(n.cfg.hosting.secret)) == 1 {

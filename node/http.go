@@ -102,6 +102,7 @@ func (n *Node) openWiki() (err error) {
 			Uploads:     n.uploadLimit,
 			Uploading:   &n.uploading,
 			Brand:       n.brand.Current,
+			HasApps:     n.hasApps,
 			AwaitsChunk: n.awaitsChunk,
 
 			ThumbnailDir: filepath.Join(s.Data, thumbnailsName),

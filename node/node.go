@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/access"
+	"github.com/erwik/erwik/access/apps"
 	"github.com/erwik/erwik/access/behind"
 	"github.com/erwik/erwik/access/guests"
 	accessweb "github.com/erwik/erwik/access/web"
@@ -80,6 +81,7 @@ type Node struct {
 	restore      restoreDoubt
 	guests       *guests.Service
 	accessWeb    *accessweb.Handler
+	gate         *apps.Gate
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
 	toll         *toll.Toll

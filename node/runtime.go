@@ -44,6 +44,7 @@ func (n *Node) openRuntime() error {
 		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, OwnNames: n.cfg.ownNames(), Logger: n.log,
 		Store: n.store, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
 		Registry: services.Hosting{Services: n.services}, Messaging: guestMessaging{n},
+		Users: n.access.Rules, LoginWarnings: n.loginWarnings, AddressOf: n.gate.Address,
 		Versions: n.capabilities, Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script, LogServices: n.cfg.LogServices,
 	})
 	if err == nil {

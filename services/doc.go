@@ -22,6 +22,7 @@
 //     operator has allowed.
 //  4. A service that is called below /-/call/ gets no cookies and tokens of the wiki, and can't set any.
 //  5. A client whose requests fail at every instance, or that holds many calls open, quarantines none.
+//  6. An app gets only calls that the gate has admitted, or that the node has made; see [api.App].
 //
 // # Goroutines
 //

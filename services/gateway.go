@@ -29,13 +29,14 @@ const (
 	streamedHeader = "Erwik-Streamed"        // names the deployed service, if the sender cannot repeat the body
 	nextHeader     = "Erwik-Next"            // the further tries of such a call
 	offerHeader    = "Erwik-Unless-Full"     // a full instance may decline the call
+	admittedHeader = "Erwik-Admitted"        // the sender knows that the service is an app, and has admitted the caller
 )
 
 // dropInnerHeaders removes the headers that only a gateway may set, also with the underscores that CGI reads as dashes.
 func dropInnerHeaders(h http.Header) {
 	for name := range h {
 		switch http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-")) {
-		case othersHeader, holdsHeader, callerHeader, streamedHeader, nextHeader, offerHeader,
+		case othersHeader, holdsHeader, callerHeader, streamedHeader, nextHeader, offerHeader, admittedHeader,
 			api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
 			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader, api.ScheduleHeader:
 			delete(h, name)
@@ -187,6 +188,7 @@ type call struct {
 	service string
 	inside  bool   // the caller may use all services
 	shared  bool   // the service shares the origin of the wiki
+	byNode  bool   // the node makes the call for a schedule or a message
 	guest   string // the service whose guest calls, if any
 	depth   int    // how many calls of guests wait for this one
 	reached *bool  // set when an instance may have got the call; may be nil
@@ -224,10 +226,11 @@ func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path st
 var errNoInstance = errors.New("no instance of the service works at the moment")
 
 func (g *gateway) fail(w http.ResponseWriter, r *http.Request, err error) {
-	if r.Context().Err() != nil {
-		return // the client has gone
+	if r.Context().Err() != nil { // the client has gone, or has lost access to an app
+		writeRefusal(w, context.Cause(r.Context()))
+		return
 	}
-	if writeTollRefusal(w, err) {
+	if writeRefusal(w, err) {
 		return
 	}
 	code := http.StatusBadGateway

@@ -130,7 +130,7 @@ func (h Hosting) CallFrom(w http.ResponseWriter, r *http.Request, caller, servic
 // [api.UnreachedHeader] in the end.
 func (h Hosting) Deliver(w http.ResponseWriter, r *http.Request, service string) {
 	var reached bool
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true, reached: &reached}))
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true, byNode: true, reached: &reached}))
 	r.Host = service + "." + serviceZone
 	h.gateway.proxy.ServeHTTP(w, r)
 	if w.Header().Del(api.UnreachedHeader); !reached {
@@ -148,6 +148,9 @@ func (s *Services) hostedAt(key string) *hosted {
 func (s *Services) callHosted(h *hosted, r *http.Request) (*http.Response, error) {
 	if id := r.Header.Get(holdsHeader); id != "" {
 		return h.transactions.respond(id), nil
+	}
+	if err := s.checkAdmitted(r, h.service); err != nil {
+		return nil, err
 	}
 	if h.declines(r) {
 		return nil, errFull

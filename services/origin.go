@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // guardedWriter keeps an answer from acting for the wiki, whose origin it shares.
@@ -44,7 +46,7 @@ func dropOriginHeaders(h http.Header) {
 // dropWikiCookies keeps a service under a sibling name of the wiki from logging its visitors in or out there.
 func dropWikiCookies(h http.Header) {
 	if cookies := h["Set-Cookie"]; cookies != nil {
-		h["Set-Cookie"] = slices.DeleteFunc(cookies, func(c string) bool { return strings.HasPrefix(strings.TrimLeft(c, " \t="), "erwik_") })
+		h["Set-Cookie"] = slices.DeleteFunc(cookies, func(c string) bool { return authz.IsOwnCookie(strings.TrimLeft(c, " \t=")) })
 	}
 	if asked := h["Clear-Site-Data"]; asked != nil {
 		h["Clear-Site-Data"] = ownSiteData(strings.Join(asked, ","))

@@ -118,8 +118,8 @@ func (b *paidBody) Close() error {
 	return b.ReadCloser.Close()
 }
 
-// writeTollRefusal responds if err comes from the toll.
-func writeTollRefusal(w http.ResponseWriter, err error) (written bool) {
+// writeRefusal responds if err comes from the toll, or from the gate of an app.
+func writeRefusal(w http.ResponseWriter, err error) (written bool) {
 	if unpaid, ok := errors.AsType[*api.PaymentRequired](err); ok {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(unpaid.Status)

@@ -27,6 +27,11 @@ func repeatable(r *http.Request) bool {
 // RoundTrip implements http.RoundTripper. It passes a call to an instance that the caller may use.
 func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	to, _ := r.Context().Value(callKey{}).(call)
+	if reservation, _ := g.s.reservation(to.service); reservation.IsApp {
+		if err := prepareAppCall(r, to); err != nil {
+			return nil, err
+		}
+	}
 	if toll := g.toll.Load(); toll != nil {
 		return g.passToll(*toll, r, to)
 	}
@@ -46,6 +51,9 @@ func (g *gateway) deliver(r *http.Request, all []*Status, to call) (*http.Respon
 	}
 	if err == nil {
 		dropWikiCookies(answer.Header)
+	}
+	if err == nil && registry.AppUserOf(r) != nil {
+		protectAppResponse(answer.Header)
 	}
 	return answer, err
 }

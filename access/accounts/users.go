@@ -130,6 +130,9 @@ func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string,
 			return err
 		}
 		u, changes, err := svc.edited(s, id, request)
+		if request.Email != nil {
+			u, changes = withAuthorOfEmail(s, by, id, u, changes)
+		}
 		profile, profileErr := editedProfile(s, id, u.Name, request)
 		if err = cmp.Or(err, profileErr, checkAddress(s, by, id, u)); err == nil {
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
@@ -195,10 +198,25 @@ func (svc *Service) edited(s *directory.State, id string, request api.UserReques
 	return u, changes, err
 }
 
+// withAuthorOfEmail notes whether the address of a request is the user's own choice. An admin confirms one by setting it again.
+func withAuthorOfEmail(s *directory.State, by authz.Identity, id string, u directory.User, changes i18n.List) (directory.User, i18n.List) {
+	isChanged := u.Email != s.User(id).Email
+	switch isOwn := by.User == id && u.Role != api.RoleAdmin; {
+	case isOwn && isChanged:
+		u.ChosenEmail = u.Email
+	case !isOwn && u.ChosenEmail != "":
+		u.ChosenEmail = ""
+		if !isChanged {
+			changes = append(changes, audit.Change("e-mail address"))
+		}
+	}
+	return u, changes
+}
+
 // checkAddress refuses to give the user with an ID the address of another. Readers and editors who change their
 // own are not refused, or they could find out who has an account.
 func checkAddress(s *directory.State, by authz.Identity, id string, u directory.User) error {
-	if by.User == id && u.Role != api.RoleAdmin || strings.EqualFold(u.Email, s.User(id).Email) {
+	if by.User == id && u.Role != api.RoleAdmin || strings.EqualFold(u.Email, s.User(id).Email) && u.ChosenEmail == s.User(id).ChosenEmail {
 		return nil
 	}
 	return s.CheckAddressIsFree(u.Email, id)

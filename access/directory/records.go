@@ -24,10 +24,21 @@ type User struct {
 	// ClaimedAt is when the provider named them at the latest, in Unix seconds; ClaimedEmail is its last address.
 	ClaimedAt    int64  `json:"claimed_at,omitempty"`
 	ClaimedEmail string `json:"claimed_email,omitempty"`
+	// ChosenEmail is the last address that the user has given themselves, without being an admin.
+	ChosenEmail string `json:"chosen_email,omitempty"`
 	// IsExternal keeps the user out of [Users]. It has nothing to do with External.
 	IsExternal bool `json:"is_external,omitempty"`
 	// InvitedBy is the ID of the admin who has added the user as an external one.
 	InvitedBy string `json:"invited_by,omitempty"`
+}
+
+// ConfirmedEmail returns the address that an admin or single sign-on has given the user, or "". Apps find their accounts by
+// it, so one that the user has chosen could be anybody's.
+func (u User) ConfirmedEmail() string {
+	if u.Email == "" || u.Email == u.ChosenEmail {
+		return u.ClaimedEmail
+	}
+	return u.Email
 }
 
 // ExternalID is an identity of single sign-on.

@@ -12,6 +12,7 @@ const (
 	// DeviceTTL is how long a browser stays known after a login.
 	DeviceTTL  = 365 * 24 * time.Hour
 	stepTTL    = 10 * time.Minute // from the password to the code
+	codeTTL    = 2 * time.Minute  // from the wiki to an app
 	touchEvery = time.Minute      // the idle timeout is exact to that, or to a tenth
 	maxAgent   = 160              // characters of a browser's name
 

@@ -40,22 +40,24 @@ type Config struct {
 
 // Service is safe for concurrent use.
 type Service struct {
-	dir      *directory.Directory
-	cfg      Config
-	attempts *attempts
-	sessions *lru.Cache[string, ticket.Ticket] // cookies whose signatures were verified
-	uses     *lru.Cache[string, ticket.Ticket] // the same for the cookies of the idle timeout
-	noted    *lru.Cache[string, time.Time]     // when noteLock last logged a lock
+	dir         *directory.Directory
+	cfg         Config
+	attempts    *attempts
+	sessions    *lru.Cache[string, ticket.Ticket] // cookies whose signatures were verified
+	uses        *lru.Cache[string, ticket.Ticket] // the same for the cookies of the idle timeout
+	appSessions *lru.Cache[string, ticket.Ticket] // the same for those of apps
+	noted       *lru.Cache[string, time.Time]     // when noteLock last logged a lock
 }
 
 // New returns a service, which starts no goroutine.
 func New(dir *directory.Directory, cfg Config) *Service {
 	return &Service{
-		dir:      dir,
-		cfg:      cfg,
-		attempts: newAttempts(),
-		sessions: lru.New[string, ticket.Ticket](cachedLogins, nil),
-		uses:     lru.New[string, ticket.Ticket](cachedLogins, nil),
-		noted:    lru.New[string, time.Time](cachedLogins, nil),
+		dir:         dir,
+		cfg:         cfg,
+		attempts:    newAttempts(),
+		sessions:    lru.New[string, ticket.Ticket](cachedLogins, nil),
+		uses:        lru.New[string, ticket.Ticket](cachedLogins, nil),
+		appSessions: lru.New[string, ticket.Ticket](cachedLogins, nil),
+		noted:       lru.New[string, time.Time](cachedLogins, nil),
 	}
 }

@@ -98,10 +98,27 @@ func endOf(s *directory.State, t ticket.Ticket) time.Time {
 // UserOf returns the ID of the user whose valid login a request has, or "". It is cheap enough for each request.
 func (svc *Service) UserOf(s *directory.State, r *http.Request) string { return svc.session(s, r).User }
 
-// session returns the valid login of a request, or the zero ticket. Of the logins of several users, none counts.
-func (svc *Service) session(s *directory.State, r *http.Request) (found ticket.Ticket) {
-	for _, cookie := range candidates(r, Cookie) {
-		t := svc.sessionOf(s, r, cookie)
+// site is where a session counts: at the wiki, or at one host name of an app.
+type site struct {
+	cookie   string
+	purpose  ticket.Purpose
+	host     string // empty for the wiki
+	verified *lru.Cache[string, ticket.Ticket]
+}
+
+func (svc *Service) wikiSite() site {
+	return site{cookie: Cookie, purpose: ticket.ForSession, verified: svc.sessions}
+}
+
+// session returns the valid login of a request, or the zero ticket.
+func (svc *Service) session(s *directory.State, r *http.Request) ticket.Ticket {
+	return svc.sessionAt(s, r, svc.wikiSite())
+}
+
+// sessionAt is session for any site. Of the logins of several users, none counts.
+func (svc *Service) sessionAt(s *directory.State, r *http.Request, at site) (found ticket.Ticket) {
+	for _, cookie := range candidates(r, at.cookie) {
+		t := svc.sessionOf(s, r, at, cookie)
 		switch {
 		case found.User == "":
 			found = t
@@ -112,10 +129,10 @@ func (svc *Service) session(s *directory.State, r *http.Request) (found ticket.T
 	return found
 }
 
-// sessionOf is session for one cookie.
-func (svc *Service) sessionOf(s *directory.State, r *http.Request, cookie *http.Cookie) ticket.Ticket {
-	t, signed := cookieTicket(cookie, ticket.ForSession, svc.sessions)
-	if !signed {
+// sessionOf is sessionAt for one cookie.
+func (svc *Service) sessionOf(s *directory.State, r *http.Request, at site, cookie *http.Cookie) ticket.Ticket {
+	t, signed := cookieTicket(cookie, at.purpose, at.verified)
+	if !signed || t.Host != at.host {
 		return ticket.Ticket{}
 	}
 	t = completed(s, t)
@@ -153,16 +170,24 @@ func (svc *Service) lastUse(s *directory.State, r *http.Request, login ticket.Ti
 // Touch returns a new value of the [ActivityCookie] for a request that a person has made, if one is due.
 // It writes nothing.
 func (svc *Service) Touch(r *http.Request) (value string, expires time.Time) {
+	return svc.touchAt(r, svc.wikiSite())
+}
+
+func (svc *Service) touchAt(r *http.Request, at site) (value string, expires time.Time) {
 	s := svc.dir.Latest()
 	if s == nil || s.Settings.Idle == 0 { // a state that has just become outdated will do
 		return "", expires
 	}
-	t, now := svc.session(s, r), svc.cfg.Clock()
+	t, now := svc.sessionAt(s, r, at), svc.cfg.Clock()
 	if t.Session == "" || now.Sub(svc.lastUse(s, r, t)) < min(s.Settings.Idle/10, touchEvery) {
 		return "", expires
 	}
-	t = svc.cfg.Signer.Renew(t)
-	return svc.cfg.Signer.Sign(ticket.ForActivity, t), time.Unix(t.Expires, 0)
+	return svc.signUse(t), time.Unix(t.Expires, 0)
+}
+
+// signUse returns the value of the [ActivityCookie] for a login that is being used now.
+func (svc *Service) signUse(login ticket.Ticket) string {
+	return svc.cfg.Signer.Sign(ticket.ForActivity, svc.cfg.Signer.Renew(login))
 }
 
 // Ended reports whether a request has the cookie of a login that this node does not honor, and when that expires.

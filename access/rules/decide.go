@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
@@ -69,6 +70,7 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) auth
 	case who.Unlocked:
 		role = api.RoleEditor
 	}
+	p.Entries = strings.Join(is, " ")
 	reads, writes := map[string]bool{}, map[string]bool{}
 	if role != api.RoleAdmin {
 		for folder, r := range rules {

@@ -38,6 +38,14 @@ type Ticket struct {
 	Factor   string   `json:"k,omitempty"` // the stamp of the user's second factor
 	Role     api.Role `json:"r,omitempty"` // of the user, when a link was made
 	Secret   string   `json:"o,omitempty"` // of the second factor that a step sets up
+
+	// A login that is handed over to an app has these, too.
+	Host    string           `json:"h,omitempty"` // the only name at which it counts
+	Signers []storage.NodeID `json:"w,omitempty"` // of the tickets that it is derived from
+	// Only the code of the handover has the rest.
+	Code        string `json:"j,omitempty"` // an ID
+	CodeExpires int64  `json:"x,omitempty"`
+	Browser     string `json:"z,omitempty"` // the hash of a secret in its cookie
 }
 
 // Purpose is signed too, so that no ticket passes for another kind, or for anything else that nodes sign.
@@ -50,6 +58,8 @@ const (
 	ForStep     Purpose = "erwik step 1\x00"
 	ForDevice   Purpose = "erwik device 1\x00"
 	ForActivity Purpose = "erwik activity 1\x00"
+	ForHandover Purpose = "erwik handover 1\x00"
+	ForApp      Purpose = "erwik app 1\x00"
 )
 
 // Signer makes tickets in the name of this node.
@@ -64,6 +74,14 @@ func NewSigner(store *storage.Store, clock func() time.Time) *Signer { return &S
 // Renew returns a ticket as issued by this node, now. It expires when it did before.
 func (g *Signer) Renew(t Ticket) Ticket {
 	t.Node, t.Issued = g.store.Node(), g.clock().Unix()
+	return t
+}
+
+// Derive returns a ticket for this node to sign, which still ends with a ban of the node that has signed t.
+func (g *Signer) Derive(t Ticket) Ticket {
+	if t.Node != g.store.Node() {
+		t.Signers, t.Node = append(slices.Clone(t.Signers), t.Node), g.store.Node()
+	}
 	return t
 }
 
@@ -97,8 +115,9 @@ func Parse(purpose Purpose, text string) (t Ticket, ok bool) {
 // Valid reports whether a ticket still holds. Its signature must have been checked.
 func Valid(s *directory.State, t Ticket, now time.Time) bool {
 	exists := s.HasUser(t.User)
+	isStranger := func(node storage.NodeID) bool { return !slices.Contains(s.Members, node) }
 	switch {
-	case now.Unix() >= t.Expires, !slices.Contains(s.Members, t.Node), s.Awaiting():
+	case now.Unix() >= t.Expires, isStranger(t.Node), slices.ContainsFunc(t.Signers, isStranger), s.Awaiting():
 		return false
 	case s.IsRemoved(t.User), s.IsRemoved(t.Session), s.Password(t.User).Stamp != t.Stamp, t.Epoch != s.Epoch:
 		return false

@@ -68,7 +68,7 @@ func (h *Handler) begin(c route.Call, attempt url.Values) (string, error) {
 
 func (h *Handler) beginOIDC(c route.Call) error {
 	attempt := url.Values{}
-	if next := c.Query("next"); len(next) < 1000 { // a cookie has 4 KiB
+	if next := c.Query("next"); len(url.QueryEscape(next)) < 3000 { // a cookie has 4 KiB
 		attempt.Set("next", next)
 	}
 	target, err := h.begin(c, attempt)
@@ -98,11 +98,16 @@ func (h *Handler) beginInvited(c route.Call) error {
 // forward sends the browser to another site. After a form, the pages' security policy allows no redirect there.
 // Without a target, it explains that only the proxy can end a login.
 func (h *Handler) forward(c route.Call, title, target string) error {
+	return h.forwardBy(c, "forward", title, target)
+}
+
+// forwardBy is [Handler.forward] with the template of the page.
+func (h *Handler) forwardBy(c route.Call, template, title, target string) error {
 	if target != "" && len(target) <= maxHeaderValue { // otherwise the page's link must do
 		c.W.Header().Set("Refresh", "0; url="+target)
 	}
 	load := func(route.Call) (string, error) { return target, nil }
-	return screen[string]{name: "forward", title: title, load: load}.serve(h, c)
+	return screen[string]{name: template, title: title, load: load}.serve(h, c)
 }
 
 // attemptOf returns the attempt that a browser has begun, or nil. One without a pin may be from a

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/access/accounts"
 	"github.com/erwik/erwik/access/age"
+	"github.com/erwik/erwik/access/apps"
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/guests"
 	"github.com/erwik/erwik/access/invitations"
@@ -32,6 +33,7 @@ type Config struct {
 	Rules       *rules.Service
 	Guests      *guests.Service
 	Personal    *personal.Service
+	Apps        *apps.Gate
 	Audit       *audit.Log
 	Age         *age.Wiki
 
@@ -119,7 +121,7 @@ func New(cfg Config) *Handler {
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
 	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.driveRoutes(), h.adminRoutes(),
-		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(),
+		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(), h.appRoutes(),
 		h.forGuests.routes(), h.forOwners.routes(h.challenge(authz.Account)))
 	return h.NamingUnconfirmed(routes)
 }

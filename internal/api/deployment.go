@@ -61,6 +61,18 @@ type ServiceSpec struct {
 	Doc       string     `json:"doc,omitempty"`
 	Source    string     `json:"source,omitempty"`
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
+
+	// With Hosts and without External, the service is an [App]. Allow names its users as an access rule does, and is all
+	// users if it is empty. The node derives Allowed from it.
+	Allow   []string `json:"allow,omitempty"`
+	Allowed []string `json:"allowed,omitempty"`
+}
+
+// App is a deployed service behind the wiki's login.
+type App struct {
+	Service string
+	Hosts   []string // at least one
+	Allowed []string // the IDs of users and groups, or "users"
 }
 
 // A process reaches a mount by two names, of which one is a link. The layout says which one is the real file or folder.
@@ -97,6 +109,7 @@ type DeployEvent struct {
 	Version  string   `json:"version,omitempty"`
 	Hosts    []string `json:"hosts,omitempty"`
 	Worker   bool     `json:"worker,omitempty"` // the version takes no calls
+	URL      string   `json:"url,omitempty"`    // of an [App]
 	Node     string   `json:"node,omitempty"`
 	Error    string   `json:"error,omitempty"`
 	Code     string   `json:"code,omitempty"` // of some errors, as in a [Problem]
@@ -200,6 +213,7 @@ type GatheredBlobs struct {
 // Reservation is what the registry knows about a deployed name, even while it has no instance.
 type Reservation struct {
 	External, Stateful bool
+	IsApp              bool // see [App]
 	OnDemand           bool // having no instance is normal
 	Price              int64
 	Account            Party

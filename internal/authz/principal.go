@@ -3,6 +3,7 @@ package authz
 import (
 	"cmp"
 	"net/http"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -14,6 +15,11 @@ const TokenPrefix = "erwu_"
 // EditCookie is the name of the cookie that proves that a browser has given the edit token.
 const EditCookie = "erwik_edit"
 
+// IsOwnCookie reports whether a cookie, or its name, is one of erwik's, which no service may get or set.
+func IsOwnCookie(cookie string) bool {
+	return strings.HasPrefix(strings.TrimPrefix(cookie, "__Host-"), "erwik_")
+}
+
 // Principal is the caller of a request, with the rights that it had when it was identified.
 type Principal struct {
 	Identity
@@ -23,6 +29,9 @@ type Principal struct {
 	Language      i18n.Language
 	Grants        Grants
 	Reads, Writes *Scope
+	// Entries are those of rules that stand for the caller, such as the IDs of a user and their groups. Spaces separate
+	// them, because a principal must be comparable.
+	Entries string
 	// Limits is nil if all subjects and buckets are open to an editor.
 	Limits *Limits
 	// Accounts is whether the wiki has users, access rules or single sign-on. It is also set if IsShutOut is, because

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
@@ -45,7 +44,7 @@ func CallerOf(r *http.Request, guest string) (api.Caller, error) {
 // NameCaller makes the headers of a call name its caller, and nobody else.
 func NameCaller(h http.Header, caller api.Caller) {
 	for name := range h {
-		if resemblesCallerHeader(name) {
+		if beginsLike(name, "erwik-caller") {
 			delete(h, name)
 		}
 	}
@@ -53,10 +52,4 @@ func NameCaller(h http.Header, caller api.Caller) {
 	if caller.Name != "" {
 		h[api.CallerNameHeader] = []string{url.PathEscape(caller.Name)}
 	}
-}
-
-// resemblesCallerHeader allows any character in place of the dash: CGI and its heirs give several of them one name.
-func resemblesCallerHeader(name string) bool {
-	const dash, end = len("Erwik"), len(api.CallerHeader)
-	return len(name) >= end && strings.EqualFold(name[:dash], api.CallerHeader[:dash]) && strings.EqualFold(name[dash+1:end], api.CallerHeader[dash+1:])
 }

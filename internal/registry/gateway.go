@@ -29,23 +29,36 @@ type Proxy interface {
 }
 
 // Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
-func Gateway(proxy Proxy, identify Identifier) route.Interceptor {
-	return gateway{proxy, identify}.intercept
+func Gateway(proxy Proxy, identify Identifier, gate Gate) route.Interceptor {
+	return gateway{proxy, identify, gate}.intercept
 }
 
 type gateway struct {
 	Proxy
 	identify Identifier
+	gate     Gate
 }
 
-// forward calls a service without erwik's credentials. Only a caller that is at least [authz.Inside], and may discover
-// services, reaches those that are not external.
-func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, caller authz.Principal, service, path string) {
-	isInside := caller.Locality >= authz.Inside && caller.Can(authz.Discover)
+// admit forwards a call, unless the gate of an app keeps it back. Of other services, only a caller that is at least
+// [authz.Inside], and may discover services, reaches those that are not external.
+func (g gateway) admit(front route.Front, w http.ResponseWriter, r *http.Request, to Target, isOtherSite bool) {
+	isApp := g.gate.Guard(front, w, r, to, func(w http.ResponseWriter, r *http.Request, user *AppUser) {
+		g.forward(front, w, r, user.Principal, to, true)
+	})
+	if isApp {
+		return
+	}
+	caller := front.Principal(r)
+	isInside := !isOtherSite && caller.Locality >= authz.Inside && caller.Can(authz.Discover)
+	g.forward(front, w, r, caller, to, isInside)
+}
+
+// forward calls a service without erwik's credentials.
+func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, caller authz.Principal, to Target, isInside bool) {
 	who, badToken := g.identify(r, caller)
 	front.StripCredentials(r)
 	call := func(w http.ResponseWriter, r *http.Request) {
-		g.Call(w, WithCaller(r, who, badToken), service, path, isInside)
+		g.Call(w, WithCaller(r, who, badToken), to.Service, to.Path, isInside)
 	}
 	if r.Header[api.ReplyToHeader] == nil {
 		call(w, r)
@@ -53,7 +66,10 @@ func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Reque
 	}
 	err := front.CheckOrigin(r)
 	if err == nil {
-		err = g.CallLater(w, r, caller, call)
+		user := AppUserOf(r)
+		err = g.CallLater(w, r, caller, func(w http.ResponseWriter, later *http.Request) {
+			call(w, later.WithContext(WithAppUser(later.Context(), user)))
+		})
 	}
 	route.WriteProblem(w, err)
 }
@@ -76,7 +92,7 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 	r = front.FromClient(r)
 	if service, ok := g.Named(r.Host); ok {
-		g.forward(front, w, r, front.Principal(r), service, "")
+		g.admit(front, w, r, Target{Service: service}, false)
 		return true
 	}
 	rest, ok := strings.CutPrefix(r.URL.EscapedPath(), callPath)
@@ -105,11 +121,7 @@ func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request
 	if isOtherSite { // it is an anonymous outside caller
 		front.StripCredentials(r)
 	}
-	caller := front.Principal(r)
-	if isOtherSite {
-		caller.Locality = authz.Outside
-	}
-	g.forward(front, w, r, caller, service, "/"+path)
+	g.admit(front, w, r, Target{Service: service, Path: "/" + path}, isOtherSite)
 	return true
 }
 

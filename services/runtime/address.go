@@ -18,9 +18,6 @@ func (s *spec) checkDomains() error {
 	if len(s.Hosts) > maxDomains {
 		return api.BadRequest("host", "want at most %d names", maxDomains)
 	}
-	if len(s.Hosts) > 0 && !s.External {
-		return api.BadRequest("host", "it needs --external, because anybody can open that name")
-	}
 	for _, name := range s.Hosts {
 		_, notIP := netip.ParseAddr(name)
 		if notIP == nil || len(name) > 253 || !validDomain.MatchString(name) || strings.HasSuffix(name, ".erwik") {

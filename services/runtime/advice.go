@@ -19,7 +19,7 @@ const (
 func (r *Runtime) advise(old deployment, v *version, report progress) {
 	s := &v.Spec
 	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS && !v.isWorker() {
-		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
+		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --host NAME")
 	}
 	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {
 		report("warning: unlike the last version, this one can read the files of its source; if it serves its folder, callers get them")
@@ -27,6 +27,7 @@ func (r *Runtime) advise(old deployment, v *version, report progress) {
 	if s.External && s.Account != "" && s.Spend == nil {
 		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
 	}
+	r.adviseOnLogin(old, v, report)
 	r.adviseOnFlow(old, s, report)
 	for _, reason := range r.lostDomains(s) {
 		report.printf("warning: %s", reason)

@@ -47,7 +47,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 		case err == nil && a.Occupied:
 			occupied = append(occupied, h.id)
 		case err == nil || a.Faulty:
-			v.Exposed = a.Exposed
+			v.Exposed, v.OpenPort = a.Exposed, a.OpenPort
 			if len(q.Ports) > 0 {
 				v.FreeHost = p.ID
 			}
@@ -81,7 +81,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, q request, report progress) (
 			return reply{Faulty: !errors.Is(err, ErrDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
-	a := reply{Exposed: v.Exposed}
+	a := reply{Exposed: v.Exposed, OpenPort: v.OpenPort}
 	var err error
 	switch {
 	case q.NoTrial:
@@ -117,9 +117,10 @@ func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
 			i.end(errors.New("it is still starting"))
 		}
 	})
-	a.Exposed = i.v.Exposed
+	a.Exposed, a.OpenPort = i.v.Exposed, i.v.OpenPort
 	err = i.run(func() error {
 		err := i.examine()
+		a.OpenPort = err == nil && i.hasOpenPort()
 		a.Probes = err == nil && i.takesProbes()
 		a.Exposed = i.guest.UsesExposed()
 		return err
@@ -155,10 +156,16 @@ func (i *instance) examine() error {
 		return err
 	}
 	i.warnOfStrayFiles("its start")
-	if i.v.Plan.Driver == driver.Process && i.guest.ListensOnAllAddresses(i.ctx) {
+	return nil
+}
+
+// hasOpenPort reports whether callers can bypass the gateway, and warns of that. For an app, see [checkPortClosed].
+func (i *instance) hasOpenPort() bool {
+	isOpen := i.v.Plan.Driver == driver.Process && i.guest.ListensOnAllAddresses(i.ctx)
+	if isOpen {
 		i.log.note("warning: it listens on all addresses, not only on $HOST, so callers can bypass the gateway unless a firewall stops them")
 	}
-	return nil
+	return isOpen
 }
 
 // build sets the product of a version.

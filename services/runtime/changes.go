@@ -42,7 +42,7 @@ func changes(old, next *spec) (lines []string) {
 // settings returns the fields that people set, without secrets.
 func (s *spec) settings() (fields map[string]json.RawMessage) {
 	shown := *s
-	shown.Env, shown.Upload, shown.Account = nil, "", ""
+	shown.Env, shown.Upload, shown.Account, shown.Allowed = nil, "", "", nil
 	if repository, ok := s.repository(); ok {
 		shown.From = repository.Public()
 	}

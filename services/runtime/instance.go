@@ -91,7 +91,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.CodeCache(v.Artifact), Log: io.Discard,
 		AllowHosts: s.AllowHosts, Mounts: s.Mounts, Expand: v.Expand, Defaults: v.Defaults, OnVolume: v.OnVolume,
-		Service: s.Name, Containers: r.containers, Layout: v.Layout,
+		Service: s.Name, Containers: r.containers, Layout: v.Layout, Isolated: s.isApp(),
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""

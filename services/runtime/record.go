@@ -81,6 +81,8 @@ type version struct {
 	Layout driver.Layout `json:"layout,omitzero"`
 	// Exposed lets the calls of a container go to a port that its image exposes. A trial on $PORT clears it for good.
 	Exposed bool `json:"exposed,omitempty"`
+	// OpenPort says that a process has listened on all addresses, in the last trial of its service.
+	OpenPort bool `json:"open_port,omitempty"`
 	// FreeHost is the ID of a host on which the ports of the previous version's sidecars were free.
 	FreeHost string `json:"free_host,omitempty"`
 }
@@ -108,7 +110,7 @@ func (v *version) blobs() []blob.ID {
 }
 
 // needsMeshVersion reports whether the minimum release would misread the version.
-func (v *version) needsMeshVersion() bool { return v.isWorker() }
+func (v *version) needsMeshVersion() bool { return v.isWorker() || v.Spec.isApp() }
 
 // check guards against the versions of other releases.
 func (v *version) check() error {

@@ -20,7 +20,7 @@ import (
 func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
-	confirm := route.String("confirm", "true accepts a release step after a failed trial, a dropped mount, a volume that hides an image's files, and the loss of files that cannot move to the volume.")
+	confirm := route.String("confirm", "true accepts a release step after a failed trial, a dropped mount, a volume that hides an image's files, an app that loses its login or has an open port, and the loss of files that cannot move to the volume.")
 	return append(volumeAPI{r}.routes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: authz.Read, Handler: route.Returns(r.list),
@@ -72,7 +72,11 @@ func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*
 		if err != nil {
 			return api.DeployEvent{}, err
 		}
-		return api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts, Worker: v.isWorker()}, nil
+		done := api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts, Worker: v.isWorker()}
+		if v.Spec.isApp() {
+			done.URL = r.cfg.AddressOf(v.Spec.app())
+		}
+		return done, nil
 	})
 }
 
@@ -108,6 +112,9 @@ func (r *Runtime) readSpec(c route.Call) (s spec, all map[string]deployment, err
 	s.normalize()
 	all, err = r.deployments()
 	if err := cmp.Or(err, s.check(), domainsOf(all).refuseTaken(&s)); err != nil {
+		return s, nil, err
+	}
+	if err := r.resolveAllow(&s); err != nil {
 		return s, nil, err
 	}
 	current := all[s.Name].Current
@@ -182,10 +189,11 @@ func (r *Runtime) rollback(c route.Call) error {
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
-		reportChanges(d.Current, d.Previous, report)
-		warnOfDroppedMounts(d.Current, d.Previous, report)
-		_ = r.warnOfLoss(ctx, d, d.Previous, report) // a rollback never asks
-		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
+		back := d.Previous.withLoginOf(d.Current, report)
+		reportChanges(d.Current, back, report)
+		warnOfDroppedMounts(d.Current, back, report)
+		_ = r.warnOfLoss(ctx, d, back, report) // a rollback never asks
+		return back, r.rollOut(ctx, d, deployment{Current: back, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
 	})
 }
 

@@ -47,12 +47,17 @@ type Config struct {
 	Registry  Registry
 	Messaging Messaging
 	Versions  MeshVersions
+	Users     Users
 	Ranker    Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
 	Owner func(by authz.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
 	Script func(ctx context.Context, page, revision string) (script, found string, err error)
-	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.
+	// LoginWarnings says what keeps browsers from logging in to an app at this node.
+	LoginWarnings func() []string
+	// AddressOf returns where browsers open an app, or "" if the node does not know.
+	AddressOf func(api.App) string
+	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances, and to the calls of apps by guests.
 	Entrance http.Handler
 	Logger   *slog.Logger
 	// LogServices copies the lines of services to Logger.
@@ -104,6 +109,7 @@ type Runtime struct {
 	loads      loadHistory
 	flows      atomic.Pointer[[]api.Flow]
 	domains    atomic.Pointer[domains]
+	apps       atomic.Pointer[map[string]api.App]
 
 	tasks *task.Group
 	ctx   context.Context // of tasks
@@ -258,10 +264,11 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		s := &d.Current.Spec
 		names[name] = api.Reservation{
 			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
-			Spend: s.spend(), Capped: s.Spend != nil, Protocol: s.description().Protocol,
+			Spend: s.spend(), Capped: s.Spend != nil, Protocol: s.description().Protocol, IsApp: s.isApp(),
 		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)
+	r.apps.Store(new(appsOf(all)))
 	r.domains.Store(new(domainsOf(all)))
 	flows := flowsOf(all)
 	r.flows.Store(&flows)

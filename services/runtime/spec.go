@@ -92,7 +92,7 @@ func (s *spec) check() error {
 			return api.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
-	return cmp.Or(s.checkDomains(), s.checkAllowedHosts(), s.checkVolume(), s.checkSchedule(), s.checkMessaging())
+	return cmp.Or(s.checkDomains(), s.checkAllow(), s.checkAllowedHosts(), s.checkVolume(), s.checkSchedule(), s.checkMessaging())
 }
 
 // checkFor refuses settings that the driver would ignore or misread.

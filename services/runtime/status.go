@@ -1,6 +1,7 @@
 package runtime
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -19,6 +20,11 @@ func (r *Runtime) list(c route.Call) (api.List[api.Deployment], error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		item := all[name].describe(hosts, c.Principal())
 		r.troubles.of(all[name].Current).addTo(&item)
+		if item.Spec != nil {
+			shown := spec(*item.Spec)
+			err = cmp.Or(err, r.renameAllow(&shown))
+			item.Spec = (*api.ServiceSpec)(&shown)
+		}
 		list.Items = append(list.Items, item)
 	}
 	if c.Query("stopped") != "true" {

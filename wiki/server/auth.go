@@ -179,7 +179,7 @@ func (g *Guard) Strip(r *http.Request) {
 		r.Header.Del("Authorization")
 	}
 	if cookies := strings.Join(r.Header["Cookie"], "; "); strings.Contains(cookies, "erwik_") {
-		others := slices.DeleteFunc(strings.Split(cookies, ";"), func(c string) bool { return strings.HasPrefix(strings.TrimSpace(c), "erwik_") })
+		others := slices.DeleteFunc(strings.Split(cookies, ";"), func(c string) bool { return authz.IsOwnCookie(strings.TrimSpace(c)) })
 		if r.Header.Del("Cookie"); len(others) > 0 {
 			r.Header.Set("Cookie", strings.TrimSpace(strings.Join(others, ";")))
 		}

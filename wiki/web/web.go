@@ -89,6 +89,7 @@ type Chrome struct {
 	Nodes     State // of the mesh
 	Conflicts int
 	Services  bool // programs have registered
+	Apps      bool // the reader may open some
 	Credits   bool // they are switched on
 	Pages     int  // of the wiki; if it is negative, Tree also stands in place of the template "find"
 	Query     string

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/filesearch"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -42,6 +43,8 @@ type Source struct {
 	Documents filesearch.Finder
 	// Brand returns the wiki's name and logo. Every page view calls it.
 	Brand func() Brand
+	// HasApps reports whether a reader may open some app. Every page view calls it.
+	HasApps func(authz.Principal) bool
 }
 
 // Brand is how a wiki presents itself to everybody, also to visitors who may read nothing.
@@ -70,6 +73,9 @@ func (s Source) WithDefaults() Source {
 	}
 	if s.PublicURLs == nil {
 		s.PublicURLs = func() map[string][]string { return nil }
+	}
+	if s.HasApps == nil {
+		s.HasApps = func(authz.Principal) bool { return false }
 	}
 	if s.Brand == nil {
 		s.Brand = func() Brand { return Brand{} }

@@ -22,7 +22,7 @@ import (
 // containerData is where a container has its volume.
 const containerData = "/data"
 
-// container runs an image on Docker's default bridge. Sidecars share its network namespace.
+// container runs an image on Docker's default bridge, or on [engine.IsolatedNetwork]. Sidecars share its network namespace.
 type container struct{}
 
 func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, err error) {
@@ -97,10 +97,18 @@ func (l layer) planRuns(ctx context.Context, p *Program, g *Guest) (all []child.
 			return nil, err
 		}
 	}
-	network, err := g.publish(p, l.images[0]) // last, so that others have little time to take the ports
+	var network []string
+	if p.Isolated {
+		if err := engine.ProvideIsolatedNetwork(ctx); err != nil {
+			return nil, err
+		}
+		network = []string{"--network=" + engine.IsolatedNetwork}
+	}
+	ports, err := g.publish(p, l.images[0]) // last, so that others have little time to take the ports
 	if err != nil {
 		return nil, err
 	}
+	network = append(network, ports...)
 	for n, name := range l.containers {
 		all = append(all, child.Container{Name: name, Run: slices.Concat(l.runFlags(p, name), network, mounts, commands[n])})
 		network = []string{"--network=container:" + l.containers[0]}

@@ -55,6 +55,7 @@ type Program struct {
 	Expand     bool // Env may refer to $PORT and $DATA_DIR
 	Defaults   bool // a process gets what hosting platforms give to apps
 	OneOff     bool // the command of a process is to end, and has no sidecars
+	Isolated   bool // no other container may reach that of the program
 	Memory     int64
 	Timeout    time.Duration
 	CPUs       int

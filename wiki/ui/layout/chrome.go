@@ -78,6 +78,7 @@ type SiteState struct {
 	nodes     MeshState
 	conflicts int  // pages and files in conflict that the reader may see
 	services  bool // the sidebar links to the services
+	apps      bool // the sidebar links to the apps
 	credits   bool // the sidebar links to the credits
 	brand     nodeinfo.Brand
 }
@@ -89,6 +90,7 @@ func (l Layout) SiteState() SiteState {
 		nodes:     l.Mesh().CachedState(),
 		conflicts: l.wiki.Conflicts(),
 		services:  l.hasServices(),
+		apps:      l.wiki.NodeInfo.HasApps(l.wiki.Principal),
 		credits:   l.wiki.Credits() && l.wiki.Principal.CanSeeBalances(),
 		brand:     l.wiki.NodeInfo.Brand(),
 	}
@@ -98,7 +100,7 @@ func (l Layout) SiteState() SiteState {
 // and sidebar. It puts the state of the mesh into words of the language lang.
 func (s SiteState) Fill(c *web.Chrome, lang i18n.Language) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes.Words(lang), s.conflicts, s.services, s.credits
-	c.Brand = s.brand
+	c.Apps, c.Brand = s.apps, s.brand
 }
 
 // hasServices reports whether at least one service is registered and the reader may see services. Only then does the

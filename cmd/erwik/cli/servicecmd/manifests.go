@@ -157,6 +157,7 @@ func differences(spec *api.ServiceSpec) (notes []string) {
 		{spec.Volume, "the volume stays on the mesh: mount a claim at /data, set DATA_DIR, and run one pod"},
 		{len(spec.Mounts) > 0, "each --mount needs a volumeMount with a subPath of that claim: " + strings.Join(spec.Mounts, ", ")},
 		{len(spec.Hosts) > 0, "the names of --host need an Ingress"},
+		{len(spec.Hosts) > 0 && !spec.External, "the wiki's login stays on the mesh: put an authenticating proxy in front, or callers can send any user's name"},
 		{spec.Schedule != "", "the calls of --schedule need a CronJob"},
 		{spec.Stateful, "calls stick to a pod by the client's address instead of " + api.TransactionHeader},
 		{spec.On != "" || len(spec.Subjects)+len(spec.Buckets) > 0, "subjects and buckets stay on the mesh: use a token to reach them"},

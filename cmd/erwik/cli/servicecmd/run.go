@@ -78,7 +78,7 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 }
 
 // deployRisks is the meaning of --yes for run and redeploy.
-const deployRisks = "accept a release step after a failed trial, a dropped mount, and a volume that hides an image's files"
+const deployRisks = "accept a release step after a failed trial, a dropped mount, a volume that hides an image's files, and an app that loses its login or has an open port"
 
 // deploy posts a change to a deployed service, such as a new version, to the API path, and prints its progress until it
 // is done. If the node asks for confirmation and --yes is not set, the user is prompted at the terminal.
@@ -157,6 +157,9 @@ func followDeployment(c cli.Call, path string, query url.Values, body []byte) er
 			return err
 		case e.Worker:
 			_, err := fmt.Fprintf(c.Stdout, "%s %s is running; see: erwik service logs %[1]s\n", e.Service, e.Version)
+			return err
+		case e.URL != "":
+			_, err := fmt.Fprintf(c.Stdout, "%s %s is ready at %s\n", e.Service, e.Version, e.URL)
 			return err
 		default:
 			_, err := fmt.Fprintf(c.Stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(c.Node, "/"))
