@@ -62,6 +62,7 @@ func (b *bench) parts() []part {
 		{name: "grpc", run: grpcBench{b}.measure, needs: []string{"nginx", grpcProgram()}, method: grpcMethod},
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
 		{name: "runtime", run: runtimeBench{b}.measure, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
+		{name: "apps", run: runtimeBench{b}.measureApps, needs: []string{"wrk"}, method: appsMethod},
 		{name: "messages", run: messagesBench{b}.messages, method: messagesMethod},
 		{name: "credits", run: b.credits, method: creditsMethod},
 		{name: "aging", run: b.aging, method: agingMethod},

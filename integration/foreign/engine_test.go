@@ -240,3 +240,10 @@ func (e *engine) node(name, port string) *harness.Node {
 		}}}
 	return n
 }
+
+// host starts the node e1 in the engine's network, with the container driver.
+func (e *engine) host(port string) *harness.Node {
+	n := e.node("e1", port)
+	n.Namespace, n.Env = e.space, append(n.Env, e.env...)
+	return n.Start("--runtime", "container").AwaitReady()
+}

@@ -105,9 +105,7 @@ func (c controlPlane) checkExport() {
 		"service.toml", "env = {ANY = 1, NO = 'a: b'}\nprefer = {site = 'on'}\ncheck = '/'\nsidecars = [{command = ['/server', 'helper']}]")
 	c.must("gcc", "-static", "-o", source+"/server", "integration/foreign/testdata/runtime/server.c")
 	c.must("docker", "build", "-t", "shop", source)
-	n := c.node("e1", "8000")
-	n.Namespace, n.Env = c.space, append(n.Env, c.env...)
-	n.Start("--runtime", "container").AwaitReady()
+	n := c.host("8000")
 	n.MustOperate("run", "image:shop", "--file", source+"/service.toml", "--external", "--stateful")
 	n.MustOperate("run", "image:shop", "--name", "3d", "--per-node", "--env", "ANY=1")
 	for name, kinds := range map[string]string{"shop": "Secret Deployment HorizontalPodAutoscaler Service", "3d": "Secret DaemonSet Service"} {

@@ -93,6 +93,9 @@ func followManual(t *testing.T, root string, upgrades map[string]string) {
 	} {
 		follow(filepath.Base(name)+".md", "docs/"+name+".md")
 	}
+	if upgrades == nil { // the last release lacks it
+		follow("apps.md", "docs/services/apps.md")
+	}
 	// These use the node that the index of the manual starts.
 	for _, name := range []string{
 		"operate/access",

@@ -17,9 +17,7 @@ func TestRuntimeExecBesideContainers(t *testing.T) {
 	t.Parallel()
 	e := newEngine(t)
 	buildImages(t, e)
-	n := e.node("e1", "8001")
-	n.Namespace, n.Env = e.space, append(n.Env, e.env...)
-	n.Start("--runtime", "container").AwaitReady()
+	n := e.host("8001")
 	settings := harness.SourceDir(t, "service.toml", "protocol = 'none'\nsidecars = [{image = 'web'}]") + "/service.toml"
 	n.MustOperate("run", "image:db", "--file", settings, "--mount", "/db", "--env", "MODE=live", "--grace", "1s")
 	n.WantRefusal("exited with status 5", "run", "image:db", "--name", "brief", "--protocol", "none", "--command", "exit 5")

@@ -113,9 +113,7 @@ func TestRuntimeContainer(t *testing.T) {
 	source := harness.SourceDir(t, "Dockerfile", "FROM scratch\nCOPY server /\nSTOPSIGNAL KILL\nCMD [\"/server\"]",
 		"service.toml", "name = 'boxed'\nenv = {ANY = 1}\nsidecars = [{command = ['/server', 'helper']}]")
 	e.must("gcc", "-static", "-o", source+"/server", "integration/foreign/testdata/runtime/server.c")
-	n := e.node("e1", "8000")
-	n.Namespace, n.Env = e.space, append(n.Env, e.env...)
-	n.Start("--runtime", "container").AwaitReady()
+	n := e.host("8000")
 	n.MustOperate("run", source, "--file", source+"/service.toml")
 	n.WantCall("boxed/", 200, "PORT=8080")
 	n.AwaitOutput("helper is up", "logs", "boxed")

@@ -16,9 +16,7 @@ func TestRuntimeImageKeepsItsVolume(t *testing.T) {
 	t.Parallel()
 	e := newEngine(t)
 	buildImages(t, e)
-	n := e.node("e1", "8001")
-	n.Namespace, n.Env = e.space, append(n.Env, e.env...)
-	n.Start("--runtime", "container").AwaitReady()
+	n := e.host("8001")
 	source := harness.SourceDir(t, "Dockerfile", `FROM web
 RUN echo app:x:1234:1235::/:/bin/sh >/etc/passwd && mkdir -m 700 /store && chown app /store
 USER app

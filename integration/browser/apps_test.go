@@ -1,0 +1,94 @@
+//go:build browser
+
+package browser
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+// reach tries every way in which a script can use an address, and sets window.reached to the ways that have worked. Forms
+// and requests without CORS show their success only at the other end.
+const reach = `window.reached = undefined;
+	const loads = (tag) => new Promise((resolve, reject) =>
+		document.body.append(Object.assign(document.createElement(tag), {src: target + "?" + tag, onload: resolve, onerror: reject})));
+	const succeeds = async (response) => { if (!(await response).ok) throw new Error("refused"); };
+	const ways = {
+		read: succeeds(fetch(target + "?read", {credentials: "include"})),
+		write: succeeds(fetch(target + "?write", {credentials: "include", method: "POST", body: "text=planted"})),
+		script: loads("script"),
+		socket: new Promise((resolve, reject) => Object.assign(new WebSocket(target.replace("http", "ws") + "?socket"), {onopen: resolve, onerror: reject})),
+	};
+	const blind = [
+		fetch(target + "?blind", {credentials: "include", mode: "no-cors", method: "POST", body: new URLSearchParams({text: "planted", action: "save"})}),
+		loads("iframe"),
+	];
+	Promise.allSettled([...Object.values(ways), ...blind]).then((results) => {
+		window.reached = Object.keys(ways).filter((_, i) => results[i].status === "fulfilled").join();
+	})`
+
+func (b *browser) reach(target string) string {
+	b.t.Helper()
+	b.script(fmt.Sprintf("const target = %q; %s", target, reach))
+	b.await(`window.reached !== undefined`)
+	return evaluate[string](b, "window.reached")
+}
+
+func TestBrowserAppsBehindTheLogin(t *testing.T) {
+	t.Parallel()
+	e1, e2 := harness.AppHosts(t)
+	e1.Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
+	e1.RestrictLogins("--second-factor", "all")
+	for app, node := range map[string]string{"paste": "e1", "board": "e2"} {
+		e1.AwaitCommand("is ready", harness.RunReporter(t, app, "--host", app+"."+harness.Domain, "--prefer", "node="+node)...)
+	}
+	harness.AwaitEqual(t, e1, e2)
+	paste, board, wiki := "http://"+e1.Host("paste"), "http://"+e2.Host("board"), "http://"+e1.Host("wiki")
+
+	b := newBrowser(t)
+	b.do(chromedp.Navigate(paste + "/notes/7?raw=1"))
+	b.awaitText("forgot the password")
+	b.submit("Set up a second factor for ann", "name", "ann", "password", harness.Password)
+	b.submit("Keep these recovery codes", "code", appCode(t, b.shownSecret(), 0))
+	b.click("main a.go")
+	b.awaitText("GET /notes/7?raw=1")
+	b.do(chromedp.Navigate(board + "/cards#second")) // at the other node, without a further login
+	b.awaitText("Remote-User: ann")
+	b.await(`location.hash === "#second"`)
+	b.do(chromedp.Reload())
+	b.awaitText("Cookie: own=1")
+	b.await(`!document.body.innerText.includes("erwik_") && document.cookie === "own=1"`)
+
+	if got, want := b.reach(board+"/own"), "read,write,script,socket"; got != want {
+		t.Errorf("an app reaches itself by %q, want %q", got, want)
+	}
+	for _, target := range []string{paste + "/foreign", wiki + "/-/call/paste/foreign", wiki + "/Planted", wiki + "/-/api/v1/pages/Home"} {
+		if got := b.reach(target); got != "" {
+			t.Errorf("another app reaches %s by %q, want no way", target, got)
+		}
+	}
+	b.do(chromedp.Navigate(paste + "/seen"))
+	b.awaitText("ann:/notes/7")
+	if seen := evaluate[string](b, "document.body.innerText"); strings.Contains(seen, "foreign") {
+		t.Errorf("the app has got the calls of another: %s", seen)
+	}
+	b.do(chromedp.Navigate(wiki + "/-/pages"))
+	b.await(`document.readyState === "complete" && !document.body.innerText.includes("Planted")`)
+
+	b.click(`nav [href="/-/apps"]`)
+	b.awaitText("board." + harness.Domain)
+	b.inspectShown("apps")
+	b.click("main li a")
+	b.awaitText("Remote-User: ann")
+	b.do(chromedp.Navigate(wiki + "/"))
+	b.script(`document.querySelector("nav [data-logout] button").click()`)
+	b.awaitText("forgot the password")
+	harness.AwaitEqual(t, e1, e2)
+	b.do(chromedp.Navigate(board + "/cards"))
+	b.awaitText("forgot the password")
+}
