@@ -71,7 +71,7 @@ func addEditor(n *harness.Node, name string) string {
 
 func TestAppIsClosedAtEveryDoor(t *testing.T) {
 	t.Parallel()
-	e1, e2 := harness.AppHosts(t)
+	e1, e2 := harness.AppHosts(t, harness.Domain)
 	ann, bob := addEditor(e1, "ann"), addEditor(e1, "bob")
 	e1.AwaitCommand("is ready at http://"+e1.Host("paste")+"/", harness.RunReporter(t, "paste", "--host", "paste."+harness.Domain, "--allow", "ann", "--prefer", "node=e1")...)
 	const relay = `async function handle(request) {
@@ -118,7 +118,7 @@ func appSession(t *testing.T, n *harness.Node, user, app string) string {
 
 func TestOpenCallsOfAnAppEnd(t *testing.T) {
 	t.Parallel()
-	e1, e2 := harness.AppHosts(t)
+	e1, e2 := harness.AppHosts(t, harness.Domain)
 	addEditor(e1, "ann")
 	bob := addEditor(e1, "bob")
 	e1.Administer("group", "add", "crew", "ann", "bob")
@@ -172,7 +172,11 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 
 	n.MustOperate(run("--host", host, "--external")...)
 	notes.await(t, "^200 .*Remote-User: theirs", "", "Remote-User", "theirs")
-	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann")
+	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0")
+	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann", "--unset-env", "BIND")
+	n.WantRefusal("could go round the login", "rollback", "notes")
+	n.MustOperate("redeploy", "notes", "--allow", "users")
+	n.MustOperate("redeploy", "notes", "--allow", "ann")
 	notes.await(t, "^503 .*--url", "", "Accept", "text/html")
 	n.WantRefusal("no longer be behind", run()...)
 	n.WantRefusal("open to all users; to keep it narrow, add --allow ann", run("--host", host)...)

@@ -33,6 +33,8 @@ type Deployments interface {
 
 // Users identifies callers.
 type Users interface {
+	// Identify returns the holder of a token, if r is nil.
+	Identify(r *http.Request, credentials authz.Credentials) authz.Principal
 	// PrincipalOf returns the present rights of a user, by ID.
 	PrincipalOf(user string) authz.Principal
 	// NamesUser reports whether a request has the header by which a proxy names a user.

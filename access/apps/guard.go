@@ -7,12 +7,14 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -65,9 +67,8 @@ func (c *call) serve(w http.ResponseWriter, app api.App, pass registry.Pass) err
 	if c.host != "" && (isVisit || !route.Reads(c.r.Method)) { // no other request shows that somebody is there
 		c.cfg.Logins.TouchApp(w, c.r, c.host)
 	}
-	ctx, end := context.WithCancelCause(c.r.Context())
-	defer end(nil)
-	defer c.watch(ctx, end)()
+	ctx, stop := c.watch()
+	defer stop()
 	admitted := c.r.WithContext(registry.WithAppUser(ctx, user))
 	admitted.Header = maps.Clone(c.r.Header)
 	pass(w, admitted, user)
@@ -108,11 +109,11 @@ func (c *call) decide(app api.App) (*registry.AppUser, error) {
 func (c *call) identify(s *directory.State) authz.Principal {
 	switch token := tokenOf(c.r); {
 	case token != "":
-		return c.identifyBy(func(h http.Header) { h.Set("Authorization", "Bearer "+token) })
+		return c.cfg.Users.Identify(nil, authz.Credentials{Bearer: token})
 	case c.to.Path != "":
 		return c.front.Principal(c.r)
 	case c.cfg.Users.NamesUser(c.r):
-		if p := c.identifyBy(func(h http.Header) { h.Del("Cookie") }); p.User != "" || p.Refusal != nil {
+		if p := c.front.Principal(withoutCookies(c.r)); p.User != "" || p.Refusal != nil {
 			return p
 		}
 	}
@@ -125,12 +126,10 @@ func (c *call) identify(s *directory.State) authz.Principal {
 	return authz.Principal{}
 }
 
-// identifyBy returns the caller of a copy of the request, whose header is changed first.
-func (c *call) identifyBy(change func(http.Header)) authz.Principal {
-	changed := *c.r
-	changed.Header = maps.Clone(c.r.Header)
-	change(changed.Header)
-	return c.front.Principal(&changed)
+func withoutCookies(r *http.Request) *http.Request {
+	bare := r.Clone(r.Context())
+	bare.Header.Del("Cookie")
+	return bare
 }
 
 // tokenOf returns a user's token in r, which git and other programs send as a password. The app's own tokens do not count.
@@ -172,20 +171,26 @@ func describe(s *directory.State, p authz.Principal) *registry.AppUser {
 	return user
 }
 
-// watch ends the call with a refusal once it would no longer be admitted. Most calls are over before the first look, so
-// a timer does that, and no goroutine waits. The caller must call stop.
-func (c *call) watch(ctx context.Context, end context.CancelCauseFunc) (stop func() bool) {
-	return time.AfterFunc(recheckEvery, func() {
-		for tick := time.Tick(recheckEvery); ctx.Err() == nil; {
-			if err := c.recheck(); err != nil {
-				end(err)
-			}
-			select {
-			case <-tick:
-			case <-ctx.Done():
-			}
+// watch returns a context that ends with a refusal once the call would no longer be admitted. Most calls are over
+// before the first look, so a timer starts the goroutine for that. stop ends it, and waits.
+func (c *call) watch() (ctx context.Context, stop func()) {
+	ctx, end := context.WithCancelCause(c.r.Context())
+	var watching sync.WaitGroup
+	watching.Add(1)
+	timer := time.AfterFunc(recheckEvery, func() {
+		defer watching.Done()
+		err := c.recheck()
+		for err == nil && task.Sleep(ctx, recheckEvery) {
+			err = c.recheck()
 		}
-	}).Stop
+		end(err)
+	})
+	return ctx, func() {
+		end(nil)
+		if !timer.Stop() {
+			watching.Wait()
+		}
+	}
 }
 
 func (c *call) recheck() error {

@@ -4,6 +4,7 @@ package browser
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,16 +40,30 @@ func (b *browser) reach(target string) string {
 	return evaluate[string](b, "window.reached")
 }
 
+// plainDomain leads to loopback too, but the browser does not know that. So it sends no Sec-Fetch headers there, as
+// to any name without HTTPS.
+const plainDomain = "team.test"
+
 func TestBrowserAppsBehindTheLogin(t *testing.T) {
 	t.Parallel()
-	e1, e2 := harness.AppHosts(t)
+	checkApps(t, harness.Domain, "")
+}
+
+func TestBrowserAppsWithoutHTTPS(t *testing.T) {
+	t.Parallel()
+	checkApps(t, plainDomain, "iframe,script")
+}
+
+// checkApps logs in to two apps at two nodes. unseen are the ways by which one can cause a GET of the other.
+func checkApps(t *testing.T, domain, unseen string) {
+	e1, e2 := harness.AppHosts(t, domain)
 	e1.Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
 	e1.RestrictLogins("--second-factor", "all")
 	for app, node := range map[string]string{"paste": "e1", "board": "e2"} {
-		e1.AwaitCommand("is ready", harness.RunReporter(t, app, "--host", app+"."+harness.Domain, "--prefer", "node="+node)...)
+		e1.AwaitCommand("is ready", harness.RunReporter(t, app, "--host", app+"."+domain, "--prefer", "node="+node)...)
 	}
 	harness.AwaitEqual(t, e1, e2)
-	paste, board, wiki := "http://"+e1.Host("paste"), "http://"+e2.Host("board"), "http://"+e1.Host("wiki")
+	paste, board, wiki := "http://"+e1.HostIn(domain, "paste"), "http://"+e2.HostIn(domain, "board"), "http://"+e1.HostIn(domain, "wiki")
 
 	b := newBrowser(t)
 	b.do(chromedp.Navigate(paste + "/notes/7?raw=1"))
@@ -74,14 +89,21 @@ func TestBrowserAppsBehindTheLogin(t *testing.T) {
 	}
 	b.do(chromedp.Navigate(paste + "/seen"))
 	b.awaitText("ann:/notes/7")
-	if seen := evaluate[string](b, "document.body.innerText"); strings.Contains(seen, "foreign") {
-		t.Errorf("the app has got the calls of another: %s", seen)
+	var arrived []string
+	for call := range strings.FieldsSeq(evaluate[string](b, "document.body.innerText")) {
+		if _, way, isForeign := strings.Cut(call, "/foreign?"); isForeign {
+			arrived = append(arrived, way)
+		}
+	}
+	slices.Sort(arrived)
+	if got := strings.Join(slices.Compact(arrived), ","); got != unseen {
+		t.Errorf("the calls of another app have arrived by %q, want %q", got, unseen)
 	}
 	b.do(chromedp.Navigate(wiki + "/-/pages"))
 	b.await(`document.readyState === "complete" && !document.body.innerText.includes("Planted")`)
 
 	b.click(`nav [href="/-/apps"]`)
-	b.awaitText("board." + harness.Domain)
+	b.awaitText("board." + domain)
 	b.inspectShown("apps")
 	b.click("main li a")
 	b.awaitText("Remote-User: ann")

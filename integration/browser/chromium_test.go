@@ -38,6 +38,7 @@ func (c *sharedChromium) get() (context.Context, error) {
 		// Spare processes and animations only cost time where every test has a profile of its own, and nobody looks.
 		chromedp.Flag("disable-features", "Translate,SpareRendererForSitePerProcess,RenderDocument,PaintHolding"),
 		chromedp.Flag("force-prefers-reduced-motion", true),
+		chromedp.Flag("host-resolver-rules", "MAP *."+plainDomain+" 127.0.0.1"),
 		chromedp.WSURLReadTimeout(timing.Patience))
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox) // Chromium has no sandbox for root

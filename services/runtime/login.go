@@ -105,6 +105,16 @@ func checkPortClosed(old deployment, v *version, isConfirmed bool) error {
 		v.Spec.Name)
 }
 
+// checkWayBack refuses a rollback from an app to a version with an open port that nobody has accepted for an app.
+func (d deployment) checkWayBack() error {
+	wasAccepted := d.Current.OpenPort || d.Previous.Spec.isApp()
+	if !d.Current.Spec.isApp() || !d.Previous.OpenPort || wasAccepted {
+		return nil
+	}
+	return api.Refuse(http.StatusConflict, "open_port", "deploy its source with erwik run, and --yes if a firewall closes that port",
+		"%s listens on all addresses, so callers could go round the login", d.Previous.ID)
+}
+
 // withLoginOf returns a version to go back to, with the login of the current one if its own would admit anybody else.
 func (v *version) withLoginOf(current *version, report progress) *version {
 	now := &current.Spec

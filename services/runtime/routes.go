@@ -186,6 +186,9 @@ func (r *Runtime) rollback(c route.Call) error {
 	if d.Previous == nil || d.Previous.check() != nil {
 		return api.Refuse(http.StatusConflict, "no_previous_version", "deploy one with erwik run", "the service has no previous version")
 	}
+	if err := d.checkWayBack(); err != nil {
+		return err
+	}
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {

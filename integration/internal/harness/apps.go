@@ -47,13 +47,13 @@ func RunReporter(t testing.TB, name string, flags ...string) []string {
 // Domain has the wiki and the apps of a test as sibling names. Browsers resolve them to loopback themselves.
 const Domain = "team.localhost"
 
-// AppHosts starts the nodes e1 and e2, which host processes and scripts, and have the wiki at wiki.[Domain].
-func AppHosts(t testing.TB) (e1, e2 *Node) {
+// AppHosts starts the nodes e1 and e2, which host processes and scripts, and have the wiki at the name wiki in a domain.
+func AppHosts(t testing.TB, domain string) (e1, e2 *Node) {
 	t.Helper()
 	start := func(name string, args ...string) *Node {
 		n := NewNode(t, name, append(args, "--runtime", "process,js", "--runtime-cache", Cached(t, "runtime"))...)
 		n.Address = "127.0.0.1:" + FreePort(t)
-		return n.Start("--url", "http://"+n.Host("wiki")).AwaitReady()
+		return n.Start("--url", "http://"+n.HostIn(domain, "wiki")).AwaitReady()
 	}
 	e1 = start("e1")
 	e2 = start("e2", "--join", e1.Address)
@@ -63,7 +63,10 @@ func AppHosts(t testing.TB) (e1, e2 *Node) {
 }
 
 // Host returns a name in [Domain], with the node's port.
-func (n *Node) Host(name string) string {
+func (n *Node) Host(name string) string { return n.HostIn(Domain, name) }
+
+// HostIn is [Node.Host] for any domain.
+func (n *Node) HostIn(domain, name string) string {
 	_, port, _ := net.SplitHostPort(n.Address) // Start has listened there
-	return fmt.Sprintf("%s.%s:%s", name, Domain, port)
+	return fmt.Sprintf("%s.%s:%s", name, domain, port)
 }
