@@ -175,8 +175,9 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0")
 	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann", "--unset-env", "BIND")
 	n.WantRefusal("could go round the login", "rollback", "notes")
-	n.MustOperate("redeploy", "notes", "--allow", "users")
-	n.MustOperate("redeploy", "notes", "--allow", "ann")
+	n.MustOperate("redeploy", "notes", "--allow", "users", "--memory", "200MiB")
+	n.WantRefusal("the earlier --allow still holds", "redeploy", "notes", "--allow", "ann", "--command", "exit 1")
+	n.MustOperate("redeploy", "notes", "--allow", "ann", "--memory", "300MiB")
 	notes.await(t, "^503 .*--url", "", "Accept", "text/html")
 	n.WantRefusal("no longer be behind", run()...)
 	n.WantRefusal("open to all users; to keep it narrow, add --allow ann", run("--host", host)...)
@@ -188,6 +189,29 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0", "--yes")
 	notes.await(t, "^200 .*Remote-User: anna", "", "Authorization", ann)
 	notes.await(t, "^403 ", "", "Authorization", newAnn)
-	n.MustOperate("redeploy", "notes", "--allow", "bob") // the open port stays accepted
-	notes.await(t, "^200 ", "", "Authorization", bob)
+	n.MustOperate("redeploy", "notes") // the open port stays accepted
+}
+
+func TestListOfAnAppOutlastsItsVersions(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	ann, bob, root := addEditor(n, "ann"), addEditor(n, "bob"), n.AddUser("root", "admin")
+	run := func(flags ...string) []string { return harness.RunReporter(t, "pay", append(flags, "--volume")...) }
+	host, pay := "pay."+harness.Domain, doorByName(n, "pay")
+	n.MustOperate(run("--host", host, "--allow", "ann,bob")...)
+	pay.await(t, "^200 ", "before", "Authorization", bob)
+
+	harness.WantText(t, n.MustOperate("redeploy", "pay", "--allow", "ann"), "pay v1-")
+	harness.WantText(t, pay.get(t, "", "Authorization", bob), "403 ")
+	harness.WantText(t, pay.get(t, "seen", "Authorization", ann), "bob:/before") // it has not restarted
+	wiki := door{n.Address, "http://" + n.Address + "/"}
+	wiki.await(t, "set who may use the app pay: ann", "-/api/v1/access/audit", "Authorization", "Bearer "+root)
+	wiki.await(t, "Open to: ann<", "-/apps", "Authorization", "Bearer "+root)
+	wiki.await(t, "pay.team.localhost</small>", "-/apps", "Authorization", ann)
+
+	n.MustOperate("stop", "pay")
+	n.WantRefusal("no longer be behind", run()...)
+	n.WantRefusal("add --allow ann", run("--host", host)...)
+	n.MustOperate("volume", "rm", "pay", "--yes")
+	n.MustOperate(run()...)
 }

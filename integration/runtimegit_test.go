@@ -88,3 +88,15 @@ func TestRuntimeSubmodules(t *testing.T) {
 	n.AwaitServed("site/", "two")
 	n.WantCall("site/theme/style.css", 200, "red")
 }
+
+func TestRedeployKeepsARejectedCommitInSight(t *testing.T) {
+	t.Parallel()
+	n, repository := harness.HostMesh(t, "js")[0], t.TempDir()
+	commit := func(script string) { harness.CommitSource(t, repository, harness.SourceDir(t, "index.js", script)) }
+	commit(harness.Returning("one"))
+	n.MustOperate("run", "file://"+repository, "--name", "cart", "--poll", "1s")
+	commit("function handle( {")
+	n.AwaitOutput("rejected", "ps")
+	n.AwaitCommand("it keeps the old source.*is ready", "redeploy", "cart") // the poll may still be ending
+	harness.WantText(t, n.MustOperate("ps"), "rejected")
+}

@@ -100,9 +100,12 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 	}
 	view := h.site.ViewOf(r, h.Guard.Identify(r))
 	show := screens.Feature{Chrome: view.Layout().Chrome(r, p.Title), Body: p.Body}
-	if r.URL.Path == "/-/work" {
+	switch {
+	case r.URL.Path == "/-/work":
 		show.Active = "work"
-	} else if show.Account.Admin {
+	case r.URL.Path == "/-/login":
+		show.Active = "login"
+	case show.Account.Admin:
 		show.Active = r.URL.Path // for the menu of the administration
 	}
 	return screens.Respond(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, show)

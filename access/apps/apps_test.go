@@ -380,3 +380,21 @@ func TestUsersOfAProxy(t *testing.T) {
 	want(t, kim.send("GET", paste+"/", "User", "kim"), "403")
 	want(t, kim.send("GET", kim.step(board+"/"), "User", "kim"), "403 a proxy or a token has logged you in")
 }
+
+func TestNextUserOfABrowserGetsNoCookiesOfTheApp(t *testing.T) {
+	a, _, _ := newNodes(t)
+	b := a.logIn("ann")
+	want(t, b.open(paste+"/"), "200 ann")
+	b.jar.SetCookies(accesstest.Got(url.Parse(paste)), []*http.Cookie{{Name: "sessionid", Value: "of-ann", Path: "/"}})
+	for _, next := range []struct {
+		name    string
+		cookies int
+	}{{"ann", 1}, {"bob", 0}} {
+		a.Must(a.Logins.Logout(b.request("POST", wiki)))
+		b.jar.SetCookies(a.url, a.logIn(next.name).jar.Cookies(a.url))
+		want(t, b.open(paste+"/"), "200 "+next.name)
+		if got := b.request("GET", paste).CookiesNamed("sessionid"); len(got) != next.cookies {
+			t.Errorf("%s has the cookies %v, want %d", next.name, got, next.cookies)
+		}
+	}
+}

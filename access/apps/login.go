@@ -96,7 +96,11 @@ func (g *Gate) HandOver(r *http.Request, p authz.Principal) (address string, err
 			"a proxy or a token has logged you in, and such a login cannot be handed over to an app")
 	}
 	back := url.Values{"code": {code}, "next": {query.Get("next")}}
-	return (&url.URL{Scheme: origin.Scheme, Host: origin.Host, Path: returnPath, RawQuery: back.Encode()}).String(), nil
+	to := url.URL{Scheme: origin.Scheme, Host: origin.Host, Path: returnPath, RawQuery: back.Encode()}
+	if fragment := query.Get("fragment"); fragment != "" { // the login's script has added it, and the last redirect keeps it
+		return to.String() + "#" + fragment, nil
+	}
+	return to.String(), nil
 }
 
 // serveReturn finishes a handover, or begins one if the request has no code. A failure ends there: a redirect to the wiki

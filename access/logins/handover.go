@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // This file hands a login over to the host name of an app, which must never get the wiki's cookie:
@@ -26,6 +27,7 @@ import (
 const (
 	appCookie     = "erwik_app"
 	browserCookie = "erwik_app_login"
+	ownerCookie   = "erwik_app_user" // the ID of the user to whom the app's own cookies belong
 )
 
 func nameAtApp(r *http.Request, cookie string) string {
@@ -104,11 +106,27 @@ func (svc *Service) FinishHandover(ctx context.Context, s *directory.State, w ht
 	}
 	t.Browser, t.Code, t.CodeExpires = "", "", 0
 	t = svc.cfg.Signer.Derive(t)
+	dropCookiesOfOthers(w, r, t.User)
 	http.SetCookie(w, cookieAtApp(r, nameAtApp(r, appCookie), svc.cfg.Signer.Sign(ticket.ForApp, t), endOf(s, t)))
 	if s.Settings.Idle > 0 {
 		http.SetCookie(w, cookieAtApp(r, ActivityCookie, svc.signUse(t), endOf(s, t)))
 	}
 	return t.User, nil
+}
+
+// dropCookiesOfOthers deletes the app's own cookies when another user takes over a browser. The app knows nothing of the
+// logout, and would go on with the earlier user's session. Clear-Site-Data would also end the logins at sibling names.
+func dropCookiesOfOthers(w http.ResponseWriter, r *http.Request, user string) {
+	name := nameAtApp(r, ownerCookie)
+	owner, err := r.Cookie(name)
+	http.SetCookie(w, cookieAtApp(r, name, user, time.Now().Add(ownerTTL)))
+	if err == nil && owner.Value == user {
+		return
+	}
+	theirs := slices.DeleteFunc(r.Cookies(), func(cookie *http.Cookie) bool { return authz.IsOwnCookie(cookie.Name) })
+	for _, cookie := range theirs[:min(len(theirs), maxDroppedCookies)] {
+		http.SetCookie(w, &http.Cookie{Name: cookie.Name, Path: "/", MaxAge: -1, Secure: isSecure(r)})
+	}
 }
 
 // AppUserOf returns the ID of the user whose valid session at a host name a request has, or "".

@@ -12,7 +12,6 @@ const (
 	// DeviceTTL is how long a browser stays known after a login.
 	DeviceTTL  = 365 * 24 * time.Hour
 	stepTTL    = 10 * time.Minute // from the password to the code
-	codeTTL    = 2 * time.Minute  // from the wiki to an app
 	touchEvery = time.Minute      // the idle timeout is exact to that, or to a tenth
 	maxAgent   = 160              // characters of a browser's name
 
@@ -23,6 +22,11 @@ const (
 	maxSignUpEntries       = 50
 
 	noteEvery = time.Minute // how often one lock is logged
+
+	// The handover of a login to an app.
+	codeTTL           = 2 * time.Minute
+	ownerTTL          = 400 * 24 * time.Hour // as long as browsers keep any cookie
+	maxDroppedCookies = 30                   // so that the response's header fits the 4 KiB of nginx
 
 	cachedLogins = 4096
 )

@@ -6,14 +6,16 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/access/apps"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // appLink is a row of the list of apps.
-type appLink struct{ Name, Host, URL string }
+type appLink struct {
+	Name, Host, URL string
+	Allowed         []string // only for admins
+}
 
 // afterLogin marks the address of a handover to which the login leads back.
 const afterLogin = "after_login"
@@ -31,9 +33,17 @@ func (h *Handler) appLinks(c route.Call) ([]appLink, error) {
 	if err != nil {
 		return nil, err
 	}
-	return api.Map(h.Apps.OpenTo(c.Principal()), func(app api.App) appLink {
-		return appLink{Name: app.Service, Host: app.Hosts[0], URL: apps.AddressOf(app, wiki).String() + "/"}
-	}), nil
+	var links []appLink
+	for _, app := range h.Apps.OpenTo(c.Principal()) {
+		link := appLink{Name: app.Service, Host: app.Hosts[0], URL: apps.AddressOf(app, wiki).String() + "/"}
+		if c.Principal().Can(authz.Admin) {
+			if link.Allowed, err = h.Rules.DescribeAllowed(app.Allowed); err != nil {
+				return nil, err
+			}
+		}
+		links = append(links, link)
+	}
+	return links, nil
 }
 
 func (h *Handler) logInForApp(c route.Call) error {

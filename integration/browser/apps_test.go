@@ -66,12 +66,13 @@ func checkApps(t *testing.T, domain, unseen string) {
 	paste, board, wiki := "http://"+e1.HostIn(domain, "paste"), "http://"+e2.HostIn(domain, "board"), "http://"+e1.HostIn(domain, "wiki")
 
 	b := newBrowser(t)
-	b.do(chromedp.Navigate(paste + "/notes/7?raw=1"))
+	b.do(chromedp.Navigate(paste + "/notes/7?raw=1#/line%201"))
 	b.awaitText("forgot the password")
 	b.submit("Set up a second factor for ann", "name", "ann", "password", harness.Password)
 	b.submit("Keep these recovery codes", "code", appCode(t, b.shownSecret(), 0))
 	b.click("main a.go")
 	b.awaitText("GET /notes/7?raw=1")
+	b.await(`location.hash === "#/line%201"`)
 	b.do(chromedp.Navigate(board + "/cards#second")) // at the other node, without a further login
 	b.awaitText("Remote-User: ann")
 	b.await(`location.hash === "#second"`)
@@ -113,4 +114,22 @@ func checkApps(t *testing.T, domain, unseen string) {
 	harness.AwaitEqual(t, e1, e2)
 	b.do(chromedp.Navigate(board + "/cards"))
 	b.awaitText("forgot the password")
+}
+
+// TestBrowserAppOfAnExternalUser: with no page shared, the wiki has no menu.
+func TestBrowserAppOfAnExternalUser(t *testing.T) {
+	t.Parallel()
+	n, _ := harness.AppHosts(t, harness.Domain)
+	n.Administer("user", "add", "root", "--role", "admin")
+	n.Administer("user", "add", "carl", "--role", "reader", "--external", "--yes", "--password-file", harness.SecretFile(t, harness.Password))
+	n.AwaitCommand("is ready", harness.RunReporter(t, "tickets", "--host", "tickets."+harness.Domain, "--allow", "carl")...)
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("http://" + n.Host("wiki") + "/"))
+	b.awaitText("forgot the password")
+	b.submit("Apps", "name", "carl", "password", harness.Password)
+	b.inspectShown("only-apps")
+	b.click(`header [href="/-/apps"]`)
+	b.awaitText("tickets." + harness.Domain)
+	b.click("main li a")
+	b.awaitText("Remote-User: carl")
 }

@@ -55,7 +55,11 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		reportChanges(old.Current, v, report)
 	}
 	defer func() {
-		if _, refused := err.(*api.Error); err != nil && hint != "" && !refused {
+		if _, refused := err.(*api.Error); err == nil || refused {
+			return
+		}
+		r.warnOfKeptAllow(&s, report)
+		if hint != "" {
 			err = fmt.Errorf("%w\n  %s", err, hint)
 		}
 	}()
@@ -128,6 +132,10 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	next := deployment{Current: v, Previous: old.Current.withMountsOf(v), Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
 	if o.again { // a rollback lasts
 		next.Seen = old.Seen
+	}
+	if o.again && old.lacksCommit() {
+		next.Failure = old.Failure
+		report.printf("warning: it keeps the old source; erwik run tries again what has failed: %s", old.Failure)
 	}
 	if o.again && v.repeats(old.Current) && old.Previous != nil { // a restart does not use up the way back
 		next.Previous = old.Previous

@@ -93,7 +93,7 @@ func TestDomains(t *testing.T) {
 			code := map[int]string{400: "bad_request", 409: "host_taken"}[status]
 			m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","external":true,"hosts":[`+hosts+`]}`).Want(t, status, code)
 		}
-		m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","hosts":["a.example"]}`).Want(t, 400, "bad_request")
+		m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","external":true,"hosts":["a.example"],"allow":["ann"]}`).Want(t, 400, "bad_request")
 	})
 }
 

@@ -31,6 +31,7 @@ const (
 // panel is the part of the services pages that describes a deployment.
 type panel struct {
 	api.Deployment
+	Host  string // of an app
 	Chart chart
 	Flow  *drawing
 	Edit  *pendingEdit
@@ -50,6 +51,9 @@ func (r *Runtime) Panel(ctx context.Context, reader authz.Principal, service str
 	d := record.Value
 	p := panel{Deployment: d.describe(r.hosts(), reader), Chart: chartOf(r.loads.of(service)), Edit: r.pendingEdit(ctx, reader, d.Current)}
 	p.Flow = drawFlow(*r.flows.Load(), service)
+	if s := &d.Current.Spec; s.isApp() {
+		p.Host = s.Hosts[0]
+	}
 	form := "summary"
 	if details {
 		form = "details"

@@ -17,6 +17,11 @@ import (
 // retryCommit is after how long a commit that has failed is tried again. The cause may have been a missing host.
 const retryCommit = 15 * time.Minute
 
+// failedCommit begins the failure of a deployment whose source has a newer commit.
+const failedCommit = "commit "
+
+func (d deployment) lacksCommit() bool { return strings.HasPrefix(d.Failure, failedCommit) }
+
 // poller remembers the polls of git sources, by service.
 type poller map[string]*polled
 
@@ -77,7 +82,7 @@ func (p *polled) poll(r *Runtime, d deployment, repository build.Repository) err
 		return err
 	}
 	p.failed, p.failedAt = head, time.Now()
-	if prefix := fmt.Sprintf("commit %.10s: ", head); !strings.HasPrefix(d.Failure, prefix) { // records are kept forever
+	if prefix := fmt.Sprintf("%s%.10s: ", failedCommit, head); !strings.HasPrefix(d.Failure, prefix) { // records are kept forever
 		d.Failure = clip(prefix+err.Error(), maxReason)
 		err = errors.Join(err, r.replace(d.Current.Spec.Name, d, d, record.Note{}))
 	}

@@ -32,6 +32,8 @@ type deployment struct {
 	Layout driver.Layout `json:"layout,omitempty"`
 	// DataDir is the result of ownDataDir for a stopped service.
 	DataDir *string `json:"data_dir,omitempty"`
+	// Login is that of a stopped app, for as long as it has a volume.
+	Login *login `json:"login,omitempty"`
 }
 
 // ownDataDir returns the value that --env has last given DATA_DIR beside a volume, or nil.
@@ -48,7 +50,11 @@ func (d deployment) ownDataDir() *string {
 // stopped returns what remains of a deployed service after a stop.
 func (d deployment) stopped() deployment {
 	noDefaults := d.Current.Plan.Driver == driver.Process && !d.Current.Defaults
-	return deployment{Home: d.Home, Layout: d.layout(), DataDir: d.ownDataDir(), NoDefaults: noDefaults}
+	left := deployment{Home: d.Home, Layout: d.layout(), DataDir: d.ownDataDir(), NoDefaults: noDefaults}
+	if d.Home != nil {
+		left.Login = d.login()
+	}
+	return left
 }
 
 // version is an artifact with its settings. It never changes once it is recorded.
@@ -149,7 +155,7 @@ func (r *Runtime) recordOf(service string) (deployment, error) {
 	record, err := r.table.Get(service)
 	if err == nil && !usable(record) {
 		d := record.Value
-		return deployment{Home: d.Home, Binding: d.Binding, NoDefaults: d.NoDefaults, Layout: d.Layout, DataDir: d.DataDir}, nil
+		return deployment{Home: d.Home, Binding: d.Binding, NoDefaults: d.NoDefaults, Layout: d.Layout, DataDir: d.DataDir, Login: d.Login}, nil
 	}
 	return record.Value, err
 }
@@ -173,6 +179,8 @@ func (r *Runtime) replace(service string, old, next deployment, note record.Note
 	switch {
 	case err != nil:
 	case usable(now) && now.Value.id() != old.id(), !usable(now) && old.Current != nil, !sameHome(now.Value.Home, old.Home):
+		err = errOvertaken
+	case usable(now) && !slices.Equal(now.Value.Current.Spec.Allowed, old.Current.Spec.Allowed): // see [Runtime.setAllowed]
 		err = errOvertaken
 	case next.Current == nil && next.Home == nil && next.Binding == 0:
 		err = r.table.DeleteNoted(r.ctx, service, note)

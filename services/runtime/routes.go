@@ -140,7 +140,16 @@ func (r *Runtime) redeploy(c route.Call) error {
 		return api.BadRequest("name, from and upload", "want those of the current version")
 	}
 	o := order{spec: s, actor: c.Principal().Actor(), again: true, confirmed: c.Query("confirm") == "true"}
-	return r.stream(c, func(ctx context.Context, report progress) (*version, error) { return r.deploy(ctx, old, o, report) })
+	isOnlyAllow, err := r.changesOnlyAllow(old.Current, s)
+	if err != nil {
+		return err
+	}
+	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		if isOnlyAllow {
+			return r.setAllowed(old, o, report)
+		}
+		return r.deploy(ctx, old, o, report)
+	})
 }
 
 func (r *Runtime) post(c route.Call) error {

@@ -194,7 +194,7 @@ func (v volumeAPI) delete(c route.Call) error {
 		}
 	}
 	next := d
-	next.Layout = nil
+	next.Layout, next.Login = nil, nil
 	if next.Home = nil; d.Previous != nil && d.Previous.Home != nil {
 		next.Previous = nil
 	}

@@ -1,4 +1,5 @@
-// Package applogin logs in to apps, for tests and benchmarks.
+// Package applogin logs in to apps, for tests and benchmarks. It takes only the steps that a browser takes, and dials only
+// the node that it is given, so it needs no DNS.
 package applogin
 
 import (
