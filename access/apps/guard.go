@@ -30,6 +30,7 @@ type call struct {
 	front route.Front
 	r     *http.Request
 	to    registry.Target
+	token string // of a user, or empty
 	host  string // the app's name at which the request has arrived, or empty at any other door
 }
 
@@ -39,7 +40,7 @@ func (g *Gate) Guard(front route.Front, w http.ResponseWriter, r *http.Request, 
 	if !isApp {
 		return false
 	}
-	c := &call{Gate: g, front: front, r: r, to: to}
+	c := &call{Gate: g, front: front, r: r, to: to, token: tokenOf(r)}
 	if host := hostName(r.Host); to.Path == "" && slices.Contains(app.Hosts, host) {
 		c.host = host
 	}
@@ -53,7 +54,7 @@ func (c *call) serve(w http.ResponseWriter, app api.App, pass registry.Pass) err
 	if c.host != "" && c.r.URL.Path == returnPath {
 		return c.serveReturn(w, app)
 	}
-	isVisit := opensPage(c.r) && tokenOf(c.r) == ""
+	isVisit := c.token == "" && opensPage(c.r)
 	if isVisit && c.host == "" {
 		return c.sendToOwnName(w, app)
 	}
@@ -95,7 +96,7 @@ func (c *call) decide(app api.App) (*registry.AppUser, error) {
 			"log in by opening the app in another tab, or send a user's token as Authorization: Bearer", "%s is behind the wiki's login", app.Service)}
 	case !rules.Allows(s, p, app.Allowed):
 		return nil, loginError{errNotAllowed(p, app)}
-	case !hasBearer(c.r, p) && !isOwnRequest(c.r):
+	case !isOwnRequest(c.r) && !c.hasBearer():
 		return nil, api.Refuse(http.StatusForbidden, "cross_origin", "use the app's own pages, or send a user's token",
 			"a page of another site cannot use your login at %s", app.Service)
 	case onlyReads(s, p) && (!route.Reads(c.r.Method) || c.r.Header["Upgrade"] != nil):
@@ -107,9 +108,9 @@ func (c *call) decide(app api.App) (*registry.AppUser, error) {
 // identify returns the caller. The wiki's own cookie counts only at the wiki's address: at any other, somebody else has
 // put it there, or the browser sends it to all ports of a machine.
 func (c *call) identify(s *directory.State) authz.Principal {
-	switch token := tokenOf(c.r); {
-	case token != "":
-		return c.cfg.Users.Identify(nil, authz.Credentials{Bearer: token})
+	switch {
+	case c.token != "":
+		return c.cfg.Users.Identify(nil, authz.Credentials{Bearer: c.token})
 	case c.to.Path != "":
 		return c.front.Principal(c.r)
 	case c.cfg.Users.NamesUser(c.r):
@@ -144,10 +145,10 @@ func tokenOf(r *http.Request) string {
 	return token
 }
 
-// hasBearer reports whether p has shown a token in the one way in which no browser repeats it by itself.
-func hasBearer(r *http.Request, p authz.Principal) bool {
-	_, _, isBasic := r.BasicAuth()
-	return p.Token != "" && !isBasic
+// hasBearer reports whether the call has a token in the one way in which no browser repeats it by itself.
+func (c *call) hasBearer() bool {
+	_, _, isBasic := c.r.BasicAuth()
+	return c.token != "" && !isBasic
 }
 
 // onlyReads reports whether p has shown a token for reading, although its user could have made a wider one.
