@@ -4,6 +4,7 @@ package browser
 
 import (
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -132,4 +133,29 @@ func TestBrowserAppOfAnExternalUser(t *testing.T) {
 	b.awaitText("tickets." + harness.Domain)
 	b.click("main li a")
 	b.awaitText("Remote-User: carl")
+}
+
+func TestBrowserAppBySingleSignOn(t *testing.T) {
+	t.Parallel()
+	provider := harness.FreePort(t)
+	n := harness.NewNode(t, "e1", "--runtime", "process", "--oidc-issuer", "http://127.0.0.1:"+provider, "--oidc-client-id", "wiki",
+		"--oidc-secret-file", harness.SecretFile(t, "client secret"), "--oidc-scope", "teams", "--oidc-groups-claim", "teams")
+	n.Address = "127.0.0.1:" + harness.FreePort(t)
+	n.Start("--url", "http://"+n.Address).AwaitReady()
+	module := harness.Cached(t, "oidc/node_modules/oidc-provider/lib/index.js")
+	harness.StartProgram(t, exec.Command("node", "testdata/oidc-provider.mjs", module, provider, "http://"+n.Address+"/-/login/oidc/callback"))
+	n.Administer("user", "add", "root", "--role", "admin")
+	n.Administer("group", "add", "board")
+	n.MustOperate(harness.RunReporter(t, "pay", "--host", "pay."+harness.Domain, "--allow", "@board")...)
+	n.AwaitStatus(200, "/-/login/oidc", "")
+
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("http://" + n.Host("pay") + "/2027?all#march"))
+	b.awaitText("single sign-on")
+	b.click("main a.go")
+	b.await(`document.readyState === "complete" && document.querySelector("#login")`)
+	b.click("#login")
+	b.awaitText("GET /2027?all")
+	b.await(`location.hash === "#march"`)
+	harness.WantText(t, evaluate[string](b, "document.body.innerText"), "Remote-User: ann", "Remote-Email: ann@example.org", "Remote-Groups: board")
 }
