@@ -1,9 +1,10 @@
 package notify
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // This file tells a refusal of one mail from a failure of the whole channel. The step does not: Postfix refuses a
@@ -11,11 +12,11 @@ import (
 
 var (
 	// enhancedStatus matches the code of RFC 3463 with which a permanent refusal may begin.
-	enhancedStatus = regexp.MustCompile(`^5\.\d{1,3}\.\d{1,3}\b`)
+	enhancedStatus = lazyregexp.New(`^5\.\d{1,3}\.\d{1,3}\b`)
 	// unknownUser matches how servers without such codes, like Exim and qmail, say that a mailbox does not exist.
-	unknownUser = regexp.MustCompile(`(?i)no such (user|mailbox)|unknown (user|recipient)|user unknown|unroute?able address|no mailbox here`)
+	unknownUser = lazyregexp.New(`(?i)no such (user|mailbox)|unknown (user|recipient)|user unknown|unroute?able address|no mailbox here`)
 	// aboutSender matches where they say the same of the sender.
-	aboutSender = regexp.MustCompile(`(?i)sender|verif`)
+	aboutSender = lazyregexp.New(`(?i)sender|verif`)
 )
 
 // keepUnless postpones a refused mail, unless the fault is known to be its own. Other mails go on, because it may be.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // This file makes the bodies of webhooks.
@@ -85,7 +85,7 @@ func chatLine(a api.Activity) string {
 }
 
 // trigger matches what begins a mention, an entity or an address, with the character after it.
-var trigger = regexp.MustCompile(`([@&#.:])([\pL\pN/_])`)
+var trigger = lazyregexp.New(`([@&#.:])([\pL\pN/_])`)
 
 // inert returns users' text as a code span, in which Slack, Mattermost and Discord show markup as it is. They
 // share no way to escape, so the characters that could end the span or begin a tag give way to similar ones.

@@ -2,11 +2,11 @@ package notify
 
 import (
 	"net/http"
-	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/retryafter"
 )
 
@@ -21,7 +21,7 @@ const (
 )
 
 // discordAddress matches an address of Discord, which also takes Slack's format there, and captures its version.
-var discordAddress = regexp.MustCompile(`/api/(?:v(\d+)/)?webhooks/\d+/`)
+var discordAddress = lazyregexp.New(`/api/(?:v(\d+)/)?webhooks/\d+/`)
 
 func (w webhook) isDiscord() bool {
 	return w.Format == api.FormatDiscord || w.Format != "" && discordAddress.MatchString(w.URL)

@@ -2,10 +2,10 @@ package dav
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -81,15 +81,15 @@ func nameOf(path string) string {
 var (
 	// randomName matches the names under which Word, Excel, LibreOffice, GNOME, sed, Perl and Python save for a moment. They
 	// do not tell of which file.
-	randomName = regexp.MustCompile(`^(.*\.tmp|[0-9A-F]{8}|\.goutputstream-\w+|(sed|XX)[0-9A-Za-z]{6}|tmp[a-z0-9_]{8}(\..*)?)$`)
+	randomName = lazyregexp.New(`^(.*\.tmp|[0-9A-F]{8}|\.goutputstream-\w+|(sed|XX)[0-9A-Za-z]{6}|tmp[a-z0-9_]{8}(\..*)?)$`)
 	// scratchName matches other such names, beyond what a synced folder ignores: hidden files, backups, and parts.
-	scratchName = regexp.MustCompile(`^\.|(?i:\.(bak|partial|crswap))$|___jb_(tmp|old)___$`)
+	scratchName = lazyregexp.New(`^\.|(?i:\.(bak|partial|crswap))$|___jb_(tmp|old)___$`)
 	// plainTitle matches a name with one ending of the usual length.
-	plainTitle = regexp.MustCompile(`^[^.]+\.\w{1,5}$`)
+	plainTitle = lazyregexp.New(`^[^.]+\.\w{1,5}$`)
 	// scratchFolder matches the folders in which macOS prepares a document.
-	scratchFolder = regexp.MustCompile(`\.sb-[0-9a-f]{8}-\w{6}$`)
+	scratchFolder = lazyregexp.New(`\.sb-[0-9a-f]{8}-\w{6}$`)
 	// sharedScratch matches the hidden folders in which systems collect files from anywhere on a drive.
-	sharedScratch = regexp.MustCompile(`^\.(Trash(es|-\d+)?|TemporaryItems)$`)
+	sharedScratch = lazyregexp.New(`^\.(Trash(es|-\d+)?|TemporaryItems)$`)
 )
 
 // looksTemporary reports whether programs use a name like that of path only for a while.

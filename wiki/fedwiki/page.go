@@ -9,12 +9,12 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/clip"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -63,10 +63,19 @@ func (i Item) field(name string) string {
 
 // Slug returns the name of a page in addresses, as Federated Wiki makes it of a title.
 func Slug(title string) string {
-	return strings.ToLower(notInSlug.ReplaceAllString(strings.Join(strings.Fields(title), "-"), ""))
+	return strings.Map(inSlug, strings.Join(strings.Fields(title), "-"))
 }
 
-var notInSlug = regexp.MustCompile(`[^A-Za-z0-9-]`)
+// inSlug returns what a character becomes in a slug, or -1 if it is left out.
+func inSlug(r rune) rune {
+	switch {
+	case 'A' <= r && r <= 'Z':
+		return r - 'A' + 'a'
+	case 'a' <= r && r <= 'z', '0' <= r && r <= '9', r == '-':
+		return r
+	}
+	return -1
+}
 
 // Title returns the title of a page with this name. Its slug is the address of the page.
 func Title(name string) string { return strings.ReplaceAll(name, "/", " ") }
@@ -90,7 +99,7 @@ func Story(text string) []Item {
 }
 
 // alias matches [[Page|text]], which Federated Wiki lacks.
-var alias = regexp.MustCompile(`\[\[([^\[\]|]+)\|[^\[\]]*\]\]`)
+var alias = lazyregexp.New(`\[\[([^\[\]|]+)\|[^\[\]]*\]\]`)
 
 // split cuts text at its blank lines and around blocks of code, but not within code or comments. A block whose
 // fence does not begin its line belongs to a list or quotation, and stays with that.
@@ -184,10 +193,10 @@ func ExtractImages(text string, store func(data string) (address string)) string
 	})
 }
 
-var pluginBlock = regexp.MustCompile("(?ms)^" + pluginStart + ".*?" + pluginEnd + "$")
+var pluginBlock = lazyregexp.New("(?ms)^" + pluginStart + ".*?" + pluginEnd + "$")
 
 // externalLink matches [http://example.org text].
-var externalLink = regexp.MustCompile(`\[(https?://[^\s\]]+)\s+([^\]]+)\]`)
+var externalLink = lazyregexp.New(`\[(https?://[^\s\]]+)\s+([^\]]+)\]`)
 
 func (i Item) markdown() string {
 	text := externalLink.ReplaceAllString(i.field("text"), "[$2]($1)")

@@ -2,11 +2,11 @@ package folder
 
 import (
 	"path"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -31,10 +31,10 @@ func mayBeMistaken(name string) bool {
 }
 
 // temporary matches the names of the files that editors, office programs, browsers and systems keep for a while.
-var temporary = regexp.MustCompile(`(?is)^(~\$.*|~syncthing~.*|\.[#_].*|\.~lock\..*#|#.*#|.*~|thumbs\.db|desktop\.ini)$`)
+var temporary = lazyregexp.New(`(?is)^(~\$.*|~syncthing~.*|\.[#_].*|\.~lock\..*#|#.*#|.*~|thumbs\.db|desktop\.ini)$`)
 
 // temporaryEnding matches their endings. macOS saves a document by way of a file or directory that ends in .sb-….
-var temporaryEnding = regexp.MustCompile(`(?i)^\.(sw[a-p]|tmp|part|crdownload|laccdb|dwl2?|idlk|sb-[0-9a-f]{8}-\w{6})$`)
+var temporaryEnding = lazyregexp.New(`(?i)^\.(sw[a-p]|tmp|part|crdownload|laccdb|dwl2?|idlk|sb-[0-9a-f]{8}-\w{6})$`)
 
 // IsTemporary reports whether a path looks like that of a copy that a program or a system keeps for a while, or lies in
 // a recycle bin or snapshot.

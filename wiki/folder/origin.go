@@ -5,10 +5,10 @@ import (
 	"context"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/rename/match"
@@ -22,7 +22,7 @@ const (
 )
 
 // linkFolders matches the start of a link and the folders in its target.
-var linkFolders = regexp.MustCompile(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*/`)
+var linkFolders = lazyregexp.New(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*/`)
 
 // originSearch looks for where a new file has come from.
 type originSearch struct {

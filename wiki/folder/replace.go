@@ -9,12 +9,12 @@ import (
 	"log/slog"
 	"os"
 	"path"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/internal/lib/filesys"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // A new file is written under a random name that begins with tempPrefix. When it is complete,
@@ -23,7 +23,7 @@ const tempPrefix = ".erwik-"
 
 // ownTemp matches both names. Other files with that prefix, such as a backup that is being written, are
 // neither read nor removed.
-var ownTemp = regexp.MustCompile(`(?s)^\.erwik-([0-9a-f]{32}-.+|[2-7]*[A-Za-z][A-Za-z2-7]*~?)$`)
+var ownTemp = lazyregexp.New(`(?s)^\.erwik-([0-9a-f]{32}-.+|[2-7]*[A-Za-z][A-Za-z2-7]*~?)$`)
 
 // lateWrites is how long a replaced file is watched. A program that opened it before may
 // still write to it.

@@ -2,9 +2,10 @@ package folder
 
 import (
 	"path"
-	"regexp"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Programs save an attachment in steps: they write it piece by piece, under another name, or after they have moved the old
@@ -18,7 +19,7 @@ const (
 )
 
 // excelTemp matches the name under which Excel writes a workbook before it renames it.
-var excelTemp = regexp.MustCompile(`^[0-9A-F]{6,8}$`)
+var excelTemp = lazyregexp.New(`^[0-9A-F]{6,8}$`)
 
 // writes remembers when attachments were last written, by git path. Their times do not tell, since a copy over the
 // network may set those first. The zero value is ready, and its methods may be called concurrently.

@@ -2,12 +2,13 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Programs write a note or a warning in the same shape: an element says that it is a box and of which kind, and may
@@ -21,11 +22,11 @@ const (
 var (
 	boxElements   = []atom.Atom{atom.Div, atom.Aside, atom.Section, atom.Blockquote, atom.P, atom.Details}
 	boxAttributes = []string{"data-callout", "data-callout-type", "data-panel-type"}
-	boxClass      = regexp.MustCompile(`^(callout|notice-block|(theme-)?admonition|markdown-alert)$`)
+	boxClass      = lazyregexp.New(`^(callout|notice-block|(theme-)?admonition|markdown-alert)$`)
 	// vagueBoxClass matches the classes that mean a box only together with a kind.
-	vagueBoxClass = regexp.MustCompile(`^(alert|notice|custom-block|\w+-aside|confluence-information-macro)$`)
-	titleClass    = regexp.MustCompile(`(?i)(^|[-_])(title|heading)$|^admonitionHeading`)
-	iconClass     = regexp.MustCompile(`(?i)icon`)
+	vagueBoxClass = lazyregexp.New(`^(alert|notice|custom-block|\w+-aside|confluence-information-macro)$`)
+	titleClass    = lazyregexp.New(`(?i)(^|[-_])(title|heading)$|^admonitionHeading`)
+	iconClass     = lazyregexp.New(`(?i)icon`)
 )
 
 // boxKinds are the types of callouts, by a class or by its last word.

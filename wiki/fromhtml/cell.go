@@ -1,11 +1,12 @@
 package fromhtml
 
 import (
-	"regexp"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // A cell of Markdown is one line. Where indents have a meaning, a cell keeps its blocks, and its table stays HTML.
@@ -47,7 +48,7 @@ func markListCells(rows *html.Node) {
 	}
 }
 
-var indentedLine = regexp.MustCompile(`(?m)^[ \t\x{A0}]+[^\s\x{A0}]`)
+var indentedLine = lazyregexp.New(`(?m)^[ \t\x{A0}]+[^\s\x{A0}]`)
 
 func hasIndentedLine(code string) bool {
 	return strings.Contains(strings.TrimSpace(code), "\n") && indentedLine.MatchString(code)

@@ -2,12 +2,13 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // splitCode ends inline code below n before each line break, link, picture and check box in it, and begins it again
@@ -69,9 +70,9 @@ func codeOf(pre *html.Node) string {
 const maxWrappers = 2
 
 var (
-	brush         = regexp.MustCompile(`brush:\s*([\w+#-]+)`)
-	languageClass = regexp.MustCompile(`(?:^| )(?:language|lang|highlight-source|highlight)-([\w+#-]+)`)
-	languageName  = regexp.MustCompile(`^[\w+#-]{1,40}$`)
+	brush         = lazyregexp.New(`brush:\s*([\w+#-]+)`)
+	languageClass = lazyregexp.New(`(?:^| )(?:language|lang|highlight-source|highlight)-([\w+#-]+)`)
+	languageName  = lazyregexp.New(`^[\w+#-]{1,40}$`)
 	noLanguage    = []string{"text", "plain", "plaintext", "none", "default"}
 )
 

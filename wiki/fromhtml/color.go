@@ -3,12 +3,13 @@ package fromhtml
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The color of a cell can be all that it says, and pages have no colors. Grey and white only decorate a table.
@@ -17,9 +18,9 @@ import (
 const minChroma = 16
 
 var (
-	backgroundStyle = regexp.MustCompile(`(?i)\bbackground(?:-color)?\s*:\s*(rgba?\([^)]{0,30}|#?\w{1,30})`)
-	backgroundClass = regexp.MustCompile(`\b(?:highlight|block-color)-(#?[a-z0-9]+)`)
-	noColor         = regexp.MustCompile(`^$|gr[ae]y|white|black|silver|gainsboro|transparent|none|inherit|initial|unset|default|^(url|var)$`)
+	backgroundStyle = lazyregexp.New(`(?i)\bbackground(?:-color)?\s*:\s*(rgba?\([^)]{0,30}|#?\w{1,30})`)
+	backgroundClass = lazyregexp.New(`\b(?:highlight|block-color)-(#?[a-z0-9]+)`)
+	noColor         = lazyregexp.New(`^$|gr[ae]y|white|black|silver|gainsboro|transparent|none|inherit|initial|unset|default|^(url|var)$`)
 )
 
 // countColors counts the colored cells outside of headers.

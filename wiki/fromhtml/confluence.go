@@ -2,20 +2,21 @@ package fromhtml
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Ancestor is a page above another one in Confluence's page tree.
 type Ancestor struct{ Title, Address string }
 
 // lastDate matches the date that ends a byline, in the forms that are unambiguous.
-var lastDate = regexp.MustCompile(`(\w{3} \d{1,2}, \d{4}|\d{1,2}\.\d{1,2}\.\d{4}|\d{4}-\d\d-\d\d)$`)
+var lastDate = lazyregexp.New(`(\w{3} \d{1,2}, \d{4}|\d{1,2}\.\d{1,2}\.\d{4}|\d{4}-\d\d-\d\d)$`)
 
 // isConfluenceFolder reports whether n is the view of a folder of the page tree, which has a byline and no text.
 func isConfluenceFolder(n *html.Node) bool {

@@ -2,13 +2,14 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Document is HTML that was read.
@@ -140,7 +141,7 @@ func mainPart(root *html.Node) *html.Node {
 }
 
 // siteName matches the name of a site behind the title of a page.
-var siteName = regexp.MustCompile(`^ ?[|:·•–—-] `)
+var siteName = lazyregexp.New(`^ ?[|:·•–—-] `)
 
 // title returns the words of <title>, or of the first heading.
 func title(root *html.Node) string {
@@ -181,7 +182,7 @@ var (
 )
 
 // decoration matches the classes and ids of what programs write around a text.
-var decoration = regexp.MustCompile(`^(breadcrumbs?|breadcrumb-section|page-metadata|toc-macro|footer|navigation|navbar|sidebar|headerlink|(mw-)?editsection|sr-only|visually-hidden|hidden-content)$`)
+var decoration = lazyregexp.New(`^(breadcrumbs?|breadcrumb-section|page-metadata|toc-macro|footer|navigation|navbar|sidebar|headerlink|(mw-)?editsection|sr-only|visually-hidden|hidden-content)$`)
 
 // remove drops the elements that are no text. whole means that n is of a whole page.
 func (d *Document) remove(n *html.Node, whole bool) {

@@ -2,9 +2,9 @@ package fromhtml
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
@@ -12,11 +12,11 @@ import (
 const maxHead = 8 << 10
 
 // declaration matches the encoding that a file names in a meta element, or as XML does.
-var declaration = regexp.MustCompile(`(?i)(?:<meta\b[^>]*\bcharset|<\?xml\b[^>]*\bencoding)\s*=\s*["']?([\w-]+)`)
+var declaration = lazyregexp.New(`(?i)(?:<meta\b[^>]*\bcharset|<\?xml\b[^>]*\bencoding)\s*=\s*["']?([\w-]+)`)
 
 // comment matches a comment, in which a declaration does not count. Its end may share the dashes of its start, or lie
 // beyond the bytes that are searched.
-var comment = regexp.MustCompile(`(?s)<!--(?:-?>|.*?(?:-->|\z))`)
+var comment = lazyregexp.New(`(?s)<!--(?:-?>|.*?(?:-->|\z))`)
 
 // Decode returns an HTML file as UTF-8. A file that is UTF-8 already stays so whatever it declares, because an editor
 // that converts a file leaves the declaration in it. Any other must declare its encoding.

@@ -2,12 +2,13 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // keepDiagram makes a block of code of a Mermaid diagram. It reports false for other elements, and for a drawing
@@ -58,7 +59,7 @@ func ownDiagram(n *html.Node) string {
 const lostBreaksNote = "%% The browser copied this diagram without its line breaks. Put them back."
 
 // needsNoBreaks matches the diagrams that are right on one line.
-var needsNoBreaks = regexp.MustCompile(`^(\S*$|(graph|flowchart) \w+ ?;)`)
+var needsNoBreaks = lazyregexp.New(`^(\S*$|(graph|flowchart) \w+ ?;)`)
 
 // diagramText returns the source of a diagram that was not drawn yet.
 func (d *Document) diagramText(n *html.Node) string {

@@ -2,12 +2,13 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The keys of [Document.Dropped].
@@ -50,7 +51,7 @@ func visibleWords(n, except *html.Node) (words int) {
 	return words
 }
 
-var hidingStyle = regexp.MustCompile(`(?i)\b(display\s*:\s*none|visibility\s*:\s*hidden)`)
+var hidingStyle = lazyregexp.New(`(?i)\b(display\s*:\s*none|visibility\s*:\s*hidden)`)
 
 // countHidden counts the hidden words below n. They stay, because a script may show them, as it does with tabs.
 func (d *Document) countHidden(n *html.Node) {

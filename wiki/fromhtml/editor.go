@@ -1,7 +1,6 @@
 package fromhtml
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -17,10 +17,10 @@ import (
 // This file has what [Document.ForEditor] changes.
 
 var (
-	tableRuler  = regexp.MustCompile(`(?m)^[> ]*(?:\|:?-+:?)+\|$`)
-	rulerCell   = regexp.MustCompile(`:?-+:?`)
-	divider     = regexp.MustCompile(`(?m)^([> ]*)\* \* \*$`)
-	gapAfterBox = regexp.MustCompile(`(?m)^([> ]*> \[!\w+\].*\n)[> ]+\n([> ]*(?:\pL|\*+\pL|\[\[))`)
+	tableRuler  = lazyregexp.New(`(?m)^[> ]*(?:\|:?-+:?)+\|$`)
+	rulerCell   = lazyregexp.New(`:?-+:?`)
+	divider     = lazyregexp.New(`(?m)^([> ]*)\* \* \*$`)
+	gapAfterBox = lazyregexp.New(`(?m)^([> ]*> \[!\w+\].*\n)[> ]+\n([> ]*(?:\pL|\*+\pL|\[\[))`)
 )
 
 // spellAsEditor writes tables, dividers and callouts as the editor does.

@@ -1,12 +1,13 @@
 package fromhtml
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/JohannesKaufmann/html-to-markdown/v2/marker"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Until the text is complete, escapeMark stands before each character that can have a
@@ -33,10 +34,10 @@ var marks = func() []string {
 }()
 
 // entity matches what a browser would decode.
-var entity = regexp.MustCompile(`^(#\d{1,7}|#[xX][0-9a-fA-F]{1,6}|[A-Za-z][A-Za-z0-9]{1,30});`)
+var entity = lazyregexp.New(`^(#\d{1,7}|#[xX][0-9a-fA-F]{1,6}|[A-Za-z][A-Za-z0-9]{1,30});`)
 
 // colons matches what makes the colon before it an emoji, a property or an admonition.
-var colons = regexp.MustCompile(`^(:(\s|$|` + escapeMark + `:)|[a-z+-][\w` + escapeMark + `+-]*:)`)
+var colons = lazyregexp.New(`^(:(\s|$|` + escapeMark + `:)|[a-z+-][\w` + escapeMark + `+-]*:)`)
 
 // escape replaces the marks by backslashes where the next character would have a meaning.
 func escape(source string) string {

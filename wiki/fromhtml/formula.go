@@ -2,13 +2,14 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // formulaKey marks the verbatim elements that are formulas.
@@ -16,32 +17,32 @@ const formulaKey = "formula"
 
 var (
 	// formulaWrapper matches the classes of the elements that hold one formula, with its copies for the eye.
-	formulaWrapper = regexp.MustCompile(`^(katex|katex-display|mwe-math-element|notion-text-equation-token|` +
+	formulaWrapper = lazyregexp.New(`^(katex|katex-display|mwe-math-element|notion-text-equation-token|` +
 		`equation-container|MathJax(_CHTML|_SVG|_MathML)?(_Display)?|MJXc-display)$`)
 	// formulaSource matches the classes of the elements whose text a script would set as a formula.
-	formulaSource = regexp.MustCompile(`^(math|arithmatex|math-tex|math-inline|math-display|math-container)$`)
+	formulaSource = lazyregexp.New(`^(math|arithmatex|math-tex|math-inline|math-display|math-container)$`)
 	// formulaPicture matches the classes of pictures whose words are TeX.
-	formulaPicture = regexp.MustCompile(`^(mwe-math-fallback-image-\w+|latex|tex|math)$`)
-	displayClass   = regexp.MustCompile(`^(katex-display|display|math-display|math-block|mwe-math-\S*(display|block)|` +
+	formulaPicture = lazyregexp.New(`^(mwe-math-fallback-image-\w+|latex|tex|math)$`)
+	displayClass   = lazyregexp.New(`^(katex-display|display|math-display|math-block|mwe-math-\S*(display|block)|` +
 		`MathJax\w*_Display|MJXc-display)$`)
 	// delimited matches the formulas in a text that MathJax or KaTeX reads.
-	delimited = regexp.MustCompile(`(?s)\\\((.+?)\\\)|\\\[(.+?)\\\]|\$\$(.+?)\$\$|(\\begin\{\w+\*?\}.+\\end\{\w+\*?\})`)
+	delimited = lazyregexp.New(`(?s)\\\((.+?)\\\)|\\\[(.+?)\\\]|\$\$(.+?)\$\$|(\\begin\{\w+\*?\}.+\\end\{\w+\*?\})`)
 	// orDollars also matches what they read if a page asks for it.
-	orDollars  = regexp.MustCompile(delimited.String() + `|\$([^$\s](?:[^$]*[^$\s\\])?)\$`)
-	texComment = regexp.MustCompile(`(?m)((?:^|[^\\])(?:\\\\)*)%.*$`)
+	orDollars  = lazyregexp.New(delimited.String() + `|\$([^$\s](?:[^$]*[^$\s\\])?)\$`)
+	texComment = lazyregexp.New(`(?m)((?:^|[^\\])(?:\\\\)*)%.*$`)
 	// wikipediaStyle matches what MediaWiki puts around each formula.
-	wikipediaStyle = regexp.MustCompile(`(?s)^\{\\(?:display|text)style (.*)\}$`)
+	wikipediaStyle = lazyregexp.New(`(?s)^\{\\(?:display|text)style (.*)\}$`)
 	// bars would end the cell of a table.
 	bars = strings.NewReplacer(`\\`, `\\`, `\|`, `\Vert `, `|`, `\vert `)
 )
 
-func hasClassLike(n *html.Node, class *regexp.Regexp) bool {
+func hasClassLike(n *html.Node, class *lazyregexp.Regexp) bool {
 	return slices.ContainsFunc(strings.Fields(attribute(n, "class")), class.MatchString)
 }
 
 // keepSources replaces formulas and diagrams by their sources.
 func (d *Document) keepSources(root *html.Node) {
-	var inText *regexp.Regexp
+	var inText *lazyregexp.Regexp
 	for n := range root.Descendants() {
 		switch attribute(n, setsFormulas) {
 		case "$":
@@ -53,7 +54,7 @@ func (d *Document) keepSources(root *html.Node) {
 	d.keepSourcesIn(root, inText)
 }
 
-func (d *Document) keepSourcesIn(parent *html.Node, inText *regexp.Regexp) {
+func (d *Document) keepSourcesIn(parent *html.Node, inText *lazyregexp.Regexp) {
 	for _, n := range slices.Collect(parent.ChildNodes()) {
 		if n.Type == html.TextNode {
 			splitFormulas(n, inText)
@@ -150,7 +151,7 @@ func delimitedTeX(source string, at []int) (tex string, display bool) {
 }
 
 // splitFormulas takes the formulas out of a text. pattern is nil on a page that has no script for them.
-func splitFormulas(n *html.Node, pattern *regexp.Regexp) {
+func splitFormulas(n *html.Node, pattern *lazyregexp.Regexp) {
 	if pattern == nil || !strings.ContainsAny(n.Data, `\$`) {
 		return
 	}

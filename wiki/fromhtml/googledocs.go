@@ -1,17 +1,18 @@
 package fromhtml
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // docsList matches the class of a list in an export of Google Docs, with its name and level. Such lists follow one
 // another, whatever their levels.
-var docsList = regexp.MustCompile(`\blst-kix_(\w+)-(\d)\b`)
+var docsList = lazyregexp.New(`\blst-kix_(\w+)-(\d)\b`)
 
 // nestDocsLists moves each such list below n into the item that it belongs to.
 func nestDocsLists(n *html.Node) {

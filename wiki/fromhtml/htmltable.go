@@ -3,12 +3,13 @@ package fromhtml
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/JohannesKaufmann/html-to-markdown/v2/converter"
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // needsHTML reports whether a table has cells that span or hold blocks, which those of Markdown cannot.
@@ -19,7 +20,7 @@ func needsHTML(table *html.Node) bool {
 }
 
 // plainCell matches text that means the same in Markdown and in HTML.
-var plainCell = regexp.MustCompile(`^[\pL\pN ,;?'/]*$`)
+var plainCell = lazyregexp.New(`^[\pL\pN ,;?'/]*$`)
 
 // renderHTMLTable writes such a table. Blank lines around the content of a
 // cell make it Markdown again.

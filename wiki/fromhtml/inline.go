@@ -2,7 +2,6 @@ package fromhtml
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,6 +10,8 @@ import (
 	"github.com/JohannesKaufmann/html-to-markdown/v2/converter"
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // formats maps the inline elements that are kept to their usual names.
@@ -21,19 +22,19 @@ var formats = map[atom.Atom]atom.Atom{
 
 // styles are the CSS declarations that stand for an element.
 var styles = []struct {
-	css *regexp.Regexp
+	css *lazyregexp.Regexp
 	tag atom.Atom
 }{
-	{regexp.MustCompile(`(?i)vertical-align:\s*super`), atom.Sup},
-	{regexp.MustCompile(`(?i)vertical-align:\s*sub`), atom.Sub},
-	{regexp.MustCompile(`(?i)text-decoration(-line)?:[^;]*line-through`), atom.Del},
-	{regexp.MustCompile(`(?i)(^|[^-])font-style:\s*italic`), atom.Em},
-	{regexp.MustCompile(`(?i)(^|[^-])font-weight:\s*(bold|[6-9]00)`), atom.Strong},
+	{lazyregexp.New(`(?i)vertical-align:\s*super`), atom.Sup},
+	{lazyregexp.New(`(?i)vertical-align:\s*sub`), atom.Sub},
+	{lazyregexp.New(`(?i)text-decoration(-line)?:[^;]*line-through`), atom.Del},
+	{lazyregexp.New(`(?i)(^|[^-])font-style:\s*italic`), atom.Em},
+	{lazyregexp.New(`(?i)(^|[^-])font-weight:\s*(bold|[6-9]00)`), atom.Strong},
 }
 
 var (
-	normalWeight = regexp.MustCompile(`(?i)font-weight:\s*(normal|400)`)
-	classRule    = regexp.MustCompile(`^\s*\w*\.([\w-]+)\s*\{`)
+	normalWeight = lazyregexp.New(`(?i)font-weight:\s*(normal|400)`)
+	classRule    = lazyregexp.New(`^\s*\w*\.([\w-]+)\s*\{`)
 )
 
 func formatsOf(css string) (tags []atom.Atom) {

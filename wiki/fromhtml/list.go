@@ -2,7 +2,6 @@ package fromhtml
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/numeral"
 )
 
@@ -25,8 +25,8 @@ const (
 )
 
 var (
-	listStyle    = regexp.MustCompile(`(?i)list-style(?:-type)?:\s*([\w-]+)`)
-	decimalLabel = regexp.MustCompile(`^(0|[1-9]\d{0,7})\.$`)
+	listStyle    = lazyregexp.New(`(?i)list-style(?:-type)?:\s*([\w-]+)`)
+	decimalLabel = lazyregexp.New(`^(0|[1-9]\d{0,7})\.$`)
 )
 
 // noList says that no list stands before an element.

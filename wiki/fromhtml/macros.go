@@ -2,20 +2,21 @@ package fromhtml
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Confluence exports its macros as they are before its scripts have run, with placeholders and the icons of controls.
 
 var (
-	controlIcon = regexp.MustCompile(`^images/icons/(bullet_blue\.gif|grey_arrow_\w+\.\w+|wait\.gif)$`)
+	controlIcon = lazyregexp.New(`^images/icons/(bullet_blue\.gif|grey_arrow_\w+\.\w+|wait\.gif)$`)
 	// pageTypeIcon matches the icons in lists of pages. They stay among [Document.Links], where one marks the home page.
-	pageTypeIcon = regexp.MustCompile(`^images/icons/contenttypes/`)
+	pageTypeIcon = lazyregexp.New(`^images/icons/contenttypes/`)
 )
 
 // simplifyMacros replaces the macros of Confluence below root by plain HTML for what its readers saw.

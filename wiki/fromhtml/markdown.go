@@ -3,7 +3,6 @@ package fromhtml
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/JohannesKaufmann/html-to-markdown/v2/converter"
@@ -14,6 +13,7 @@ import (
 	"github.com/JohannesKaufmann/html-to-markdown/v2/plugin/table"
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -68,7 +68,7 @@ func (d *Document) Markdown(names Names) (string, error) {
 }
 
 var (
-	blankLines = regexp.MustCompile(`[ \t]*\n(\s*\n)+`)
+	blankLines = lazyregexp.New(`[ \t]*\n(\s*\n)+`)
 	quoteLines = strings.NewReplacer("\n", "\n> ", string(marker.MarkerCodeBlockNewline), string(marker.MarkerCodeBlockNewline)+"> ")
 )
 
@@ -83,7 +83,7 @@ func renderQuote(ctx converter.Context, w converter.Writer, n *html.Node) conver
 }
 
 // item matches an item of a list, with its indent.
-var item = regexp.MustCompile(`^( *)(- |1\. )`)
+var item = lazyregexp.New(`^( *)(- |1\. )`)
 
 // tidy drops spaces on blank lines, and the blank line before a list in a list.
 func tidy(_ converter.Context, source []byte) []byte {

@@ -1,12 +1,13 @@
 package fromhtml
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // find returns the first element below n for which is holds, or nil.
@@ -95,7 +96,7 @@ func setAttribute(n *html.Node, key, value string) {
 }
 
 // firstGroup returns the first group of a pattern's first match, or "".
-func firstGroup(pattern *regexp.Regexp, s string) string {
+func firstGroup(pattern *lazyregexp.Regexp, s string) string {
 	if found := pattern.FindStringSubmatch(s); found != nil {
 		return found[1]
 	}

@@ -2,13 +2,13 @@ package fromhtml
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -39,7 +39,7 @@ func restoreMentions(root *html.Node) {
 	}
 }
 
-var tagWords = regexp.MustCompile(`^#[\p{L}\p{M}\p{N}_/-]+$`)
+var tagWords = lazyregexp.New(`^#[\p{L}\p{M}\p{N}_/-]+$`)
 
 // restoreTag writes the link of a tag as that tag. It returns false for any other link.
 func restoreTag(link *html.Node) bool {

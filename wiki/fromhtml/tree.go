@@ -3,13 +3,13 @@ package fromhtml
 import (
 	"bytes"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/fromhtml/mathml"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -139,8 +139,8 @@ func (b *builder) skip(kind html.TokenType, z *html.Tokenizer) {
 const setsFormulas = "sets formulas"
 
 var (
-	formulaScript = regexp.MustCompile(`(?i)mathjax|auto-render|renderMathInElement`)
-	dollarOption  = regexp.MustCompile(`['"]\$['"]`)
+	formulaScript = lazyregexp.New(`(?i)mathjax|auto-render|renderMathInElement`)
+	dollarOption  = lazyregexp.New(`['"]\$['"]`)
 )
 
 // noteFormulas marks a script whose address or text is that of MathJax or of KaTeX.

@@ -1,21 +1,22 @@
 package fromhtml
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Word writes the items of a list as paragraphs. Their style names the list and the level, and their first span
 // holds the bullet or number.
 
 var (
-	wordItem   = regexp.MustCompile(`mso-list:\s*(l\d+) level([1-9])\b`)
-	wordMarker = regexp.MustCompile(`mso-list:\s*Ignore`)
-	wordNumber = regexp.MustCompile(`\pL[.)]|\pN|\p{Han}|\pL\pL`)
+	wordItem   = lazyregexp.New(`mso-list:\s*(l\d+) level([1-9])\b`)
+	wordMarker = lazyregexp.New(`mso-list:\s*Ignore`)
+	wordNumber = lazyregexp.New(`\pL[.)]|\pN|\p{Han}|\pL\pL`)
 )
 
 // openList is a list that the next paragraph may continue.

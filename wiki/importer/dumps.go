@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"io"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
@@ -15,19 +15,19 @@ import (
 // dumpFormat describes an export that gives no pages. As attachments, its files would show all texts to every reader.
 type dumpFormat struct {
 	product string
-	file    string         // the name of the file with the texts
-	sign    *regexp.Regexp // what that file has near its start or its end
-	beside  []string       // the other files and folders of the export
-	instead string         // the export to choose
+	file    string             // the name of the file with the texts
+	sign    *lazyregexp.Regexp // what that file has near its start or its end
+	beside  []string           // the other files and folders of the export
+	instead string             // the export to choose
 }
 
 var dumpFormats = []dumpFormat{
 	{
-		product: "Confluence", file: "entities.xml", sign: regexp.MustCompile(`<hibernate-generic\b`),
+		product: "Confluence", file: "entities.xml", sign: lazyregexp.New(`<hibernate-generic\b`),
 		beside: []string{"exportDescriptor.properties", "attachments", "plugin-data"}, instead: "the space as HTML",
 	},
 	{
-		product: "BookStack", file: "data.json", sign: regexp.MustCompile(`(?s)"exported_at"\s*:.*"instance"\s*:|"instance"\s*:.*"exported_at"\s*:`),
+		product: "BookStack", file: "data.json", sign: lazyregexp.New(`(?s)"exported_at"\s*:.*"instance"\s*:|"instance"\s*:.*"exported_at"\s*:`),
 		beside: []string{"files"}, instead: "them as Markdown or as contained web files",
 	},
 }

@@ -14,13 +14,13 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/importer/inventory"
@@ -158,7 +158,7 @@ func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []ap
 }
 
 // unshown matches tags, entities and the addresses of links.
-var unshown = regexp.MustCompile(`<[^<>]*>|&#?\w+;|\[https?://\S+|\]\([^()\s]*\)`)
+var unshown = lazyregexp.New(`<[^<>]*>|&#?\w+;|\[https?://\S+|\]\([^()\s]*\)`)
 
 // visibleText returns the words of a page, without the items that are Markdown already or stay as they are.
 func visibleText(p fedwiki.Page) string {

@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"unicode"
 	"unicode/utf8"
@@ -11,6 +10,8 @@ import (
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // addressParser makes links of bare addresses, by the extension for autolinks
@@ -23,8 +24,8 @@ var linkSchemes = []string{"http", "https", "mailto", "tel", "ssh", "sftp", "smb
 func isLinkScheme(scheme string) bool { return slices.Contains(linkSchemes, scheme) }
 
 var (
-	schemePattern = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]{0,31}:`)
-	phonePattern  = regexp.MustCompile(`^:\+?[0-9][0-9().-]{1,30}[0-9]\b`)
+	schemePattern = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]{0,31}:`)
+	phonePattern  = lazyregexp.New(`^:\+?[0-9][0-9().-]{1,30}[0-9]\b`)
 )
 
 // schemeOf returns the scheme of an address in lower case, or "".

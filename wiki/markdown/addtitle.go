@@ -3,13 +3,13 @@ package markdown
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 )
 
@@ -52,8 +52,8 @@ func (o *Outline) beginsWithHeading(words string) bool {
 
 var (
 	// headingMarker matches the signs of a heading that can be lowered, with those of the quotes and lists around it.
-	headingMarker    = regexp.MustCompile(`^[-+*\d.) \t>]*#{1,5}(\s|$)`)
-	headingUnderline = regexp.MustCompile(`\n {0,3}(=+|-+)[ \t\r]*(\n|$)`)
+	headingMarker    = lazyregexp.New(`^[-+*\d.) \t>]*#{1,5}(\s|$)`)
+	headingUnderline = lazyregexp.New(`\n {0,3}(=+|-+)[ \t\r]*(\n|$)`)
 )
 
 // lowerHeadings moves headings, which are those of text, one level down. An underlined heading gets "#" signs, since

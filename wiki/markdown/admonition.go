@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +9,8 @@ import (
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // admonitionParser reads the boxes of other dialects as callouts.
@@ -28,18 +29,18 @@ type admonition struct {
 const knownTypes = `(?i:note|abstract|summary|info|todo|tip|hint|important|success|question|warning|caution|attention|failure|danger|error|bug|example|quote)`
 
 // admonitionStarts match a first line. Their groups are the marker, the type and the title.
-var admonitionStarts = []*regexp.Regexp{
-	regexp.MustCompile(`^(!!!|\?\?\?\+?) ?([\w-]{1,40})(?: inline(?: end)?)?(?: +"(.*)")?$`), // MkDocs
-	regexp.MustCompile(`^(!!!|\?\?\?\+?) ?(` + knownTypes + `) +(.+)$`),
-	regexp.MustCompile(`^(===[!+]{0,2}|!!!|\?\?\?\+?) ()"(.+)"$`),                   // tabs of MkDocs stand one below the other
-	regexp.MustCompile(`^(:{3,10}) ?([A-Za-z][\w-]{0,39})\[(.*)\](?:\{[^{}]*\})?$`), // Docusaurus
-	regexp.MustCompile(`^(:{3,10}) ?(` + knownTypes + `|details)(?: +(.+))?$`),
-	regexp.MustCompile(`^(#\+BEGIN_)(` + knownTypes + `|PINNED)()$`), // Logseq
-	regexp.MustCompile("^(`{3,10}|~{3,10}) ?ad-([\\w-]{1,40})()$"),   // the Admonition plugin of Obsidian
+var admonitionStarts = []*lazyregexp.Regexp{
+	lazyregexp.New(`^(!!!|\?\?\?\+?) ?([\w-]{1,40})(?: inline(?: end)?)?(?: +"(.*)")?$`), // MkDocs
+	lazyregexp.New(`^(!!!|\?\?\?\+?) ?(` + knownTypes + `) +(.+)$`),
+	lazyregexp.New(`^(===[!+]{0,2}|!!!|\?\?\?\+?) ()"(.+)"$`),                   // tabs of MkDocs stand one below the other
+	lazyregexp.New(`^(:{3,10}) ?([A-Za-z][\w-]{0,39})\[(.*)\](?:\{[^{}]*\})?$`), // Docusaurus
+	lazyregexp.New(`^(:{3,10}) ?(` + knownTypes + `|details)(?: +(.+))?$`),
+	lazyregexp.New(`^(#\+BEGIN_)(` + knownTypes + `|PINNED)()$`), // Logseq
+	lazyregexp.New("^(`{3,10}|~{3,10}) ?ad-([\\w-]{1,40})()$"),   // the Admonition plugin of Obsidian
 }
 
 // admonitionOption matches a line at the top of a fenced box.
-var admonitionOption = regexp.MustCompile(`^[ \t]*(title|collapse|icon|color):[ \t]*(.*?)\s*$`)
+var admonitionOption = lazyregexp.New(`^[ \t]*(title|collapse|icon|color):[ \t]*(.*?)\s*$`)
 
 // maxAdmonitionStart is the longest first line, in bytes.
 const maxAdmonitionStart = 500

@@ -1,13 +1,14 @@
 package markdown
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // attributeParser reads the attribute lists of MkDocs, kramdown and Pandoc: {: .class #id key="value" }.
@@ -18,8 +19,8 @@ type attributeParser struct{}
 const attribute = `[.#][\pL_+][\pL\pN_.:+-]*|[A-Za-z][\w-]*=(?:"[^"]*"|'[^']*'|[^\s{}"',]+)|data-[\w-]+|download`
 
 var (
-	attributeList = regexp.MustCompile(`^\{(:?) *((?:` + attribute + `)(?: +(?:` + attribute + `))*) *\}`)
-	oneAttribute  = regexp.MustCompile(attribute)
+	attributeList = lazyregexp.New(`^\{(:?) *((?:` + attribute + `)(?: +(?:` + attribute + `))*) *\}`)
+	oneAttribute  = lazyregexp.New(attribute)
 )
 
 // maxAttributeList is in bytes.
@@ -62,7 +63,7 @@ func (attributeParser) Parse(parent ast.Node, block text.Reader, pc parser.Conte
 }
 
 // iconEnd matches text that ends in the short code of an icon, such as :material-check:.
-var iconEnd = regexp.MustCompile(`:[a-z][\w-]+:$`)
+var iconEnd = lazyregexp.New(`:[a-z][\w-]+:$`)
 
 func applyAttributes(n ast.Node, list string) {
 	for _, a := range oneAttribute.FindAllString(list, -1) {

@@ -1,7 +1,6 @@
 package markdown
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -13,6 +12,8 @@ import (
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // callouts shows a quotation that begins with [!type] as a box with a title. A - or +
@@ -21,7 +22,7 @@ type callouts struct{}
 
 // calloutStart matches the first line of a callout. Obsidian allows options behind "|".
 // SilverBullet writes **note**, and GitHub has had **Note** on a line of its own.
-var calloutStart = regexp.MustCompile(`^[ \t]*(?:\[!([^\[\]|\n]{1,40})(?:\|[^\[\]\n]{0,100})?\]([+-]?)[ \t]*|` +
+var calloutStart = lazyregexp.New(`^[ \t]*(?:\[!([^\[\]|\n]{1,40})(?:\|[^\[\]\n]{0,100})?\]([+-]?)[ \t]*|` +
 	`\*\*(note|info|tip|success|warning|danger|error)\*\*[ \t]+|\*\*(Note|Important|Warning)\*\*\s*$)`)
 
 // calloutLooks are the classes of the types. All other types look like a note.

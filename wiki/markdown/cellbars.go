@@ -2,9 +2,10 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 
 	"github.com/yuin/goldmark/text"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // In a table, a bar ends a cell, and \| stands for a bar. TeX has its own meanings for both, and writers of links and code
@@ -68,7 +69,7 @@ func (s *renderState) enclosedBars(row []byte, needed int, source []byte) []int 
 }
 
 // linkInCell matches a wikilink, or a link of Markdown, at the start of a text.
-var linkInCell = regexp.MustCompile(`^\[(?:\[[^\[\]]+\]\]|[^\[\]]*\]\([^()]*\))`)
+var linkInCell = lazyregexp.New(`^\[(?:\[[^\[\]]+\]\]|[^\[\]]*\]\([^()]*\))`)
 
 // withinLinksAndCode returns those of some ascending places that lie in a link or a code span of a line.
 func (s *renderState) withinLinksAndCode(line []byte, places []int) (within []int) {

@@ -3,7 +3,6 @@ package markdown
 import (
 	"bytes"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark"
@@ -11,6 +10,8 @@ import (
 	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // maxColoured is how many words, texts and comments of a page are coloured. Blocks beyond
@@ -32,7 +33,7 @@ func (c codeBlocks) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 }
 
 // languageName matches the names that are shown and become a class.
-var languageName = regexp.MustCompile(`^[A-Za-z0-9_+#.\-]{1,40}$`)
+var languageName = lazyregexp.New(`^[A-Za-z0-9_+#.\-]{1,40}$`)
 
 func (codeBlocks) render(w util.BufWriter, source []byte, node ast.Node, entering bool) (ast.WalkStatus, error) {
 	if !entering {
@@ -201,7 +202,7 @@ func (c *colouring) commentEnd(i int) int {
 }
 
 // textPrefixes may stand before a quotation mark. After other letters, it is an apostrophe.
-var textPrefixes = regexp.MustCompile(`(^|[^A-Za-z0-9])([rbfuLRsc]|br|rb|fr|rf|u8)?$`)
+var textPrefixes = lazyregexp.New(`(^|[^A-Za-z0-9])([rbfuLRsc]|br|rb|fr|rf|u8)?$`)
 
 func (c *colouring) beginsText(i int) bool { return textPrefixes.Match(c.code[max(0, i-3):i]) }
 
@@ -256,7 +257,7 @@ func (c *colouring) markup() {
 	}
 }
 
-var tagStart = regexp.MustCompile(`^<[/!?]?[A-Za-z][A-Za-z0-9:.-]*`)
+var tagStart = lazyregexp.New(`^<[/!?]?[A-Za-z][A-Za-z0-9:.-]*`)
 
 // changes colours the lines of a difference.
 func (c *colouring) changes() {

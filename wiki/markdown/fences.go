@@ -1,16 +1,16 @@
 package markdown
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 )
 
 // fence matches a line that looks like the first or last one of a code block. Its groups are the indentation, the
 // backticks or tildes, and the language.
-var fence = regexp.MustCompile("^( {0,3})(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
+var fence = lazyregexp.New("^( {0,3})(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
 
 // scanFences finds the fenced code blocks in the given languages by scanning lines for top-level fences. It skips
 // blocks that begin in a hidden span, such as a comment. Stored pages rely on this rule, so it must not change.

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // filesAddress begins the address of every file. It is the address of the upload form,
@@ -137,11 +138,11 @@ func (s *renderState) embedLink(image *ast.Image, page, heading string, short bo
 	return link
 }
 
-var imageSize = regexp.MustCompile(`^([0-9]{1,4})(?:x([0-9]{1,4}))?$`)
+var imageSize = lazyregexp.New(`^([0-9]{1,4})(?:x([0-9]{1,4}))?$`)
 
 // sizeInWords matches a size in the words of an image of Markdown: ![words|300](net.png) or
 // ![300x200](net.png). A short number alone is no size.
-var sizeInWords = regexp.MustCompile(`^(|.*\|)([0-9]{1,4})(?:x([0-9]{1,4}))?$`)
+var sizeInWords = lazyregexp.New(`^(|.*\|)([0-9]{1,4})(?:x([0-9]{1,4}))?$`)
 
 // setSize takes the size of an image out of its words.
 func setSize(image *ast.Image, source []byte) {
@@ -189,9 +190,9 @@ func (s *renderState) picture(destination string) (address, class string, shown 
 }
 
 var (
-	pixelWidth = regexp.MustCompile(`^([1-9][0-9]{0,3})(?:px)?$`)
+	pixelWidth = lazyregexp.New(`^([1-9][0-9]{0,3})(?:px)?$`)
 	// pictureQuery matches what GitHub and [sized] add to the address of a picture.
-	pictureQuery = regexp.MustCompile(`^(raw=true|width=[0-9]+)$`)
+	pictureQuery = lazyregexp.New(`^(raw=true|width=[0-9]+)$`)
 )
 
 // sized returns the address at which the node may send a smaller copy of a picture, if its width is in pixels.
@@ -208,7 +209,7 @@ func widthOf(image *ast.Image) string {
 	return string(width)
 }
 
-var pictureName = regexp.MustCompile(`(?i)\.(png|jpe?g|gif|webp|avif|svg|bmp)$`)
+var pictureName = lazyregexp.New(`(?i)\.(png|jpe?g|gif|webp|avif|svg|bmp)$`)
 
 // isDescription reports whether the words of a picture say more than that it is one. Editors put in its file's name.
 func isDescription(words string) bool {

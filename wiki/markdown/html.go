@@ -3,16 +3,17 @@ package markdown
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/text"
 	"golang.org/x/net/html"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // linkTag finds the tags that rawHTML looks for.
-var linkTag = regexp.MustCompile(`(?i)<(img|/?a)\b`)
+var linkTag = lazyregexp.New(`(?i)<(img|/?a)\b`)
 
 // rawHTML resolves the links and pictures in a node of raw HTML as those of Markdown are, and turns
 // what is no markup into text. lines are the node's parts of the source.
@@ -95,7 +96,7 @@ func (s *renderState) resolveHTML(f *htmlFragment) []byte {
 func (s *renderState) isTag(raw, rest []byte) bool { return s.isMarkup(raw) || s.isMarkup(rest) }
 
 // tagAttribute matches an attribute with a value. The tokenizer does not tell where values are.
-var tagAttribute = regexp.MustCompile(`([^\s"'<>/=]+)\s*=\s*("[^"]*"|'[^']*'|[^\s>]+)`)
+var tagAttribute = lazyregexp.New(`([^\s"'<>/=]+)\s*=\s*("[^"]*"|'[^']*'|[^\s>]+)`)
 
 // noteAttribute records the address in an attribute of the tag at an offset.
 func (s *renderState) noteAttribute(f *htmlFragment, offset int, tag []byte, name string) {

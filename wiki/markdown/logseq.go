@@ -2,20 +2,21 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Logseq and Dataview write properties as lines of the text: "key:: value".
 
 var (
-	fieldStart = regexp.MustCompile(`^([\pL][\pL\pN_.-]{0,60})::(?:\s|$)`)
+	fieldStart = lazyregexp.New(`^([\pL][\pL\pN_.-]{0,60})::(?:\s|$)`)
 	// editorState matches the properties in which Logseq keeps the state of its editor.
-	editorState = regexp.MustCompile(`^(?:(?:collapsed|heading|query-table|query-sort-desc):: (?:true|false|[1-6])|id:: [0-9a-f-]{36}|` +
+	editorState = lazyregexp.New(`^(?:(?:collapsed|heading|query-table|query-sort-desc):: (?:true|false|[1-6])|id:: [0-9a-f-]{36}|` +
 		`(?:created-at|updated-at|todo|doing|done|now|later):: \d{13}|(?:background-color|query-sort-by|card-(?:last|next|repeats|ease)[a-z-]*|logseq\.[\w.-]+):: \S+|query-properties:: \[.*\])$`)
 )
 
@@ -81,7 +82,7 @@ func (s *renderState) markKey(words *ast.Text, source []byte) bool {
 }
 
 // fieldValue matches one of the values of a property, which commas separate outside of links.
-var fieldValue = regexp.MustCompile(`#?\[\[([^\[\]]+)\]\]|#?([^,\s\[][^,\[]*)`)
+var fieldValue = lazyregexp.New(`#?\[\[([^\[\]]+)\]\]|#?([^,\s\[][^,\[]*)`)
 
 // addPageFields reads the aliases and tags in the properties that begin a text. Logseq's links use
 // the title, which may differ from the name of the file.

@@ -2,13 +2,14 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Angle brackets are markup only where the page will show their effect. Everything else is text,
@@ -36,10 +37,10 @@ var needsEndTag = func() map[string]bool {
 }()
 
 // neededAttribute names elements that are markup only with a certain attribute.
-var neededAttribute = map[string]*regexp.Regexp{
-	"img":    regexp.MustCompile(`(?i)\ssrc\s*=`),
-	"input":  regexp.MustCompile(`(?i)\stype\s*=\s*["']?checkbox`),
-	"source": regexp.MustCompile(`(?i)\ssrcset\s*=`), // an alternative for the img beside it
+var neededAttribute = map[string]*lazyregexp.Regexp{
+	"img":    lazyregexp.New(`(?i)\ssrc\s*=`),
+	"input":  lazyregexp.New(`(?i)\stype\s*=\s*["']?checkbox`),
+	"source": lazyregexp.New(`(?i)\ssrcset\s*=`), // an alternative for the img beside it
 }
 
 // maxTag is how far the attributes of a tag are searched, in bytes.

@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
@@ -10,6 +9,8 @@ import (
 	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // maxFormulaLines bounds the search for the end of a formula.
@@ -19,7 +20,7 @@ const maxFormulaLines = 500
 type delimiters struct{ open, close string }
 
 // environment matches the start of those that LaTeX sets as formulas without other delimiters.
-var environment = regexp.MustCompile(`^\\begin(\{(?:equation|align|alignat|gather|multline|eqnarray)\*?\})`)
+var environment = lazyregexp.New(`^\\begin(\{(?:equation|align|alignat|gather|multline|eqnarray)\*?\})`)
 
 const environmentStart = `\begin{`
 
@@ -74,7 +75,7 @@ func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) a
 }
 
 // equationReference matches \eqref{label}, which LaTeX allows outside formulas.
-var equationReference = regexp.MustCompile(`^\\eqref\{[^{}\\\n]{1,100}\}`)
+var equationReference = lazyregexp.New(`^\\eqref\{[^{}\\\n]{1,100}\}`)
 
 func (s *renderState) parseMath(parent ast.Node, block text.Reader) ast.Node {
 	line, at := block.PeekLine()

@@ -2,12 +2,13 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // A dollar sign also marks prices and variables, and \[ is also an escaped bracket. TeX commands, ^ and _ speak
@@ -159,10 +160,10 @@ func continuesVariable(content, after []byte) bool {
 }
 
 var (
-	variableName = regexp.MustCompile(`^(\w{2,}|\{\w+\}|\(\w{2,}\))$`)
-	wordEnding   = regexp.MustCompile(`^(th|st|nd|rd|e?s)\b`)
+	variableName = lazyregexp.New(`^(\w{2,}|\{\w+\}|\(\w{2,}\))$`)
+	wordEnding   = lazyregexp.New(`^(th|st|nd|rd|e?s)\b`)
 	// texParentheses matches a formula in \(…\) that has a command or an exponent.
-	texParentheses = regexp.MustCompile(`\\\([^\n]{0,100}?(\\[a-zA-Z]{2}|\w\^|_\{)[^\n]{0,100}?\\\)`)
+	texParentheses = lazyregexp.New(`\\\([^\n]{0,100}?(\\[a-zA-Z]{2}|\w\^|_\{)[^\n]{0,100}?\\\)`)
 )
 
 // enclosed is a text between [delimiters].

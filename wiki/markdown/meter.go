@@ -2,12 +2,13 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The meters charge the budget for what goldmark does, before it does it where
@@ -101,7 +102,7 @@ func (blockMeter) CanAcceptIndentedLine() bool                                 {
 
 // noDefinition matches a paragraph that begins with a bracket, but with no link
 // reference definition.
-var noDefinition = regexp.MustCompile(`^\s*\[([^\[\]\\]|\\.)*(\[|\]([^:]|$))`)
+var noDefinition = lazyregexp.New(`^\s*\[([^\[\]\\]|\\.)*(\[|\]([^:]|$))`)
 
 // paragraphMeter charges for the cells of a table, because goldmark fills up short rows. It
 // also charges for the lines in which goldmark searches for the parts of a definition.

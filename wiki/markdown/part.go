@@ -3,12 +3,13 @@ package markdown
 import (
 	"bytes"
 	"errors"
-	"regexp"
 
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // errNoPart means that a page has no heading or block with a name.
@@ -18,7 +19,7 @@ var errNoPart = errors.New("markdown: the page has no such part")
 // it. Behind a list, a table or a quotation, the name stands alone.
 type blockNames struct{}
 
-var blockName = regexp.MustCompile(`(?:^|\s|\]\])(\^[A-Za-z0-9-]{1,60})\s*$`)
+var blockName = lazyregexp.New(`(?:^|\s|\]\])(\^[A-Za-z0-9-]{1,60})\s*$`)
 
 // Transform implements parser.ParagraphTransformer.
 func (blockNames) Transform(node *ast.Paragraph, reader text.Reader, _ parser.Context) {

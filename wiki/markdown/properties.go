@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"html"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -100,7 +100,7 @@ func (r *Renderer) PropertyHTML(ctx context.Context, value string, links Links) 
 }
 
 // timestamp captures the day, the minute and the zone of a time as programs write it.
-var timestamp = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?$`)
+var timestamp = lazyregexp.New(`^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?$`)
 
 // readableTime writes 2027-01-15T09:30:00.000Z as 2027-01-15 09:30 UTC. Any other value stays.
 func readableTime(value string) string {
@@ -115,7 +115,7 @@ func readableTime(value string) string {
 }
 
 // propertyLink matches the links in a value: wikilinks and addresses.
-var propertyLink = regexp.MustCompile(`\[\[([^\[\]|]+)(?:\|([^\[\]]+))?\]\]|https?://[^\s<>"]+`)
+var propertyLink = lazyregexp.New(`\[\[([^\[\]|]+)(?:\|([^\[\]]+))?\]\]|https?://[^\s<>"]+`)
 
 // propertyValue returns the HTML of a value.
 func (s *renderState) propertyValue(value string) string {

@@ -2,14 +2,15 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // codeTag matches the tags of HTML around code, and captures the slash of one that closes.
-var codeTag = regexp.MustCompile(`(?i)^<(/?)(?:code|kbd|samp|tt)[\s>]`)
+var codeTag = lazyregexp.New(`(?i)^<(/?)(?:code|kbd|samp|tt)[\s>]`)
 
 // Prose returns the running text, a line for each block. It lacks properties, code, formulas, links, blocks of
 // HTML, and each "@" behind a backslash. It is empty for a text that is too complex to be shown.

@@ -194,7 +194,7 @@ func newPolicy(ids string) *bluemonday.Policy {
 	p.AllowAttrs("datetime").Matching(regexp.MustCompile(`^[0-9]{4}-[0-9]{2}-[0-9]{2}$`)).OnElements("time")
 	p.AllowAttrs("data-due").Matching(regexp.MustCompile(`^$`)).OnElements("time")
 	p.AllowAttrs("href").OnElements("a")
-	p.AllowAttrs("data-width").Matching(pixelWidth).OnElements("a")
+	p.AllowAttrs("data-width").Matching(pixelWidth.Compiled()).OnElements("a")
 	p.AllowURLSchemes(linkSchemes...)
 	p.AllowRelativeURLs(true)
 	p.RequireParseableURLs(true)

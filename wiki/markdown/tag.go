@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,6 +9,8 @@ import (
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // TagURL returns the address of the pages with a tag.
@@ -18,7 +19,7 @@ func TagURL(tag string) string { return "/-/tags?" + url.Values{"tag": {tag}}.En
 // tagParser reads #tag and #tag/part, which begin a word and have a letter.
 type tagParser struct{}
 
-var tagPattern = regexp.MustCompile(`^#([\p{L}\p{M}\p{N}_/-]{1,100})`)
+var tagPattern = lazyregexp.New(`^#([\p{L}\p{M}\p{N}_/-]{1,100})`)
 
 func (tagParser) Trigger() []byte { return []byte{'#'} }
 

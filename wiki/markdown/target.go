@@ -1,14 +1,15 @@
 package markdown
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // This file decides between a page and a file, for views and for the index of links. A link leads to a page that
 // exists, or else to a file that exists. The ending of a name only says what to offer if both are missing.
 
-var fileEnding = regexp.MustCompile(`\.([A-Za-z][A-Za-z0-9]{1,4}|[0-9][A-Za-z]{1,2}|canvas)$`)
+var fileEnding = lazyregexp.New(`\.([A-Za-z][A-Za-z0-9]{1,4}|[0-9][A-Za-z]{1,2}|canvas)$`)
 
 func looksLikeFile(name string) bool { return fileEnding.MatchString(name) && !HasMDSuffix(name) }
 

@@ -3,7 +3,6 @@ package markdown
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -13,6 +12,7 @@ import (
 	"github.com/yuin/goldmark/util"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // dueMarks stand before the due date of a task, as in Obsidian's Tasks. People cannot tell the three apart in a picker.
@@ -27,7 +27,7 @@ func countDueMarks(source []byte) (n int) {
 }
 
 // duePattern captures what may be a whole day behind the mark. Package calendar decides whether it is one.
-var duePattern = regexp.MustCompile(`[` + dueMarks + `][\x{FE0E}\x{FE0F}]?[\t\p{Zs}]*(` +
+var duePattern = lazyregexp.New(`[` + dueMarks + `][\x{FE0E}\x{FE0F}]?[\t\p{Zs}]*(` +
 	`\d{4}年\d\d?月\d\d?[日号]|` +
 	`(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|` +
 	`\d\d?(?:\.|st|nd|rd|th|er| de)? \pL{3,10}(?:\.| de)? \d{4}|\pL{3,10}\.? \d\d?(?:st|nd|rd|th)?,? \d{4})\b)`)

@@ -3,11 +3,12 @@ package markdown
 import (
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Task is a list item with a box. Its words are those of its first paragraph that are not struck through.
@@ -69,7 +70,7 @@ func (o *Outline) taskOf(box *extast.TaskCheckBox) Task {
 }
 
 // strikeTag matches the tags of HTML around struck words, and captures the slash of one that closes.
-var strikeTag = regexp.MustCompile(`(?i)^<(/?)(?:s|del|strike)[\s>]`)
+var strikeTag = lazyregexp.New(`(?i)^<(/?)(?:s|del|strike)[\s>]`)
 
 // findStruck notes which nodes below parent are struck through.
 func findStruck(parent ast.Node, source []byte, struck map[ast.Node]bool) {

@@ -3,9 +3,10 @@ package markdown
 import (
 	"context"
 	"html"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The title of a page is the heading that begins it, if that is its only one of level 1. Otherwise it is the property
@@ -58,8 +59,8 @@ func (r *Renderer) hasTitle(ctx context.Context, source []byte, title string) bo
 }
 
 var (
-	asciiPunctuation = regexp.MustCompile(`[[:punct:]]`)
-	chosenAnchor     = regexp.MustCompile(`[ \t]*\{[^{}]*\}$`)
+	asciiPunctuation = lazyregexp.New(`[[:punct:]]`)
+	chosenAnchor     = lazyregexp.New(`[ \t]*\{[^{}]*\}$`)
 )
 
 // titleWords returns where the words of the first heading stand, in a text whose body begins at offset. An anchor that

@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The property "title" is read by itself, so a mistake in another property does not cost a page its title.
@@ -25,23 +25,23 @@ type titleProperty struct {
 var (
 	// The group of these patterns is the value, with the lines that continue it.
 	yamlTitle   = yamlTitleBehind("")
-	tomlTitle   = regexp.MustCompile(`(?im)^[ \t]*["']?title["']?[ \t]*=[ \t]*("""(?s:.*?)"""|'''(?s:.*?)'''|.*)`)
-	logseqTitle = regexp.MustCompile(`(?i)^(?:- )?(?:\pL[\pL\pN_.-]*::.*\n[ \t]*)*?title::[ \t]+(.*)`)
-	tomlTable   = regexp.MustCompile(`(?m)^[ \t]*\[`)
+	tomlTitle   = lazyregexp.New(`(?im)^[ \t]*["']?title["']?[ \t]*=[ \t]*("""(?s:.*?)"""|'''(?s:.*?)'''|.*)`)
+	logseqTitle = lazyregexp.New(`(?i)^(?:- )?(?:\pL[\pL\pN_.-]*::.*\n[ \t]*)*?title::[ \t]+(.*)`)
+	tomlTable   = lazyregexp.New(`(?m)^[ \t]*\[`)
 
-	quotedValue  = regexp.MustCompile(`(?s)^\s*(""".*"""|'''.*'''|"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$`)
-	blockValue   = regexp.MustCompile(`^[>|][-+\d]*[ \t]*(?:#.*)?\r?\n`)
-	valueComment = regexp.MustCompile(`(?s)(?:^|\s)#.*`)
+	quotedValue  = lazyregexp.New(`(?s)^\s*(""".*"""|'''.*'''|"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$`)
+	blockValue   = lazyregexp.New(`^[>|][-+\d]*[ \t]*(?:#.*)?\r?\n`)
+	valueComment = lazyregexp.New(`(?s)(?:^|\s)#.*`)
 	// noWords matches values that are no text: nothing, a list, a map, or the placeholder of a template.
-	noWords = regexp.MustCompile(`(?is)^(?:~|null|\[.*\]|\{.*\}|\r?\n\s*(?:-|[\w-]+:)\s.*)$`)
+	noWords = lazyregexp.New(`(?is)^(?:~|null|\[.*\]|\{.*\}|\r?\n\s*(?:-|[\w-]+:)\s.*)$`)
 	// plainWords matches what YAML reads as the same text without quotes, except for otherTypes.
-	plainWords = regexp.MustCompile(`^\pL[^:#]*$`)
-	otherTypes = regexp.MustCompile(`(?i)^(?:true|false|yes|no|on|off|null|y|n)$`)
+	plainWords = lazyregexp.New(`^\pL[^:#]*$`)
+	otherTypes = lazyregexp.New(`(?i)^(?:true|false|yes|no|on|off|null|y|n)$`)
 )
 
 // yamlTitleBehind returns the pattern of the title in YAML whose lines all begin with some spaces.
-func yamlTitleBehind(margin string) *regexp.Regexp {
-	return regexp.MustCompile(`(?im)^` + margin + `["']?title["']?[ \t]*:(?:[ \t\xa0]+|\r?$|\b)(.*(?:\n` + margin + `[ \t]+\S.*)*)`)
+func yamlTitleBehind(margin string) *lazyregexp.Regexp {
+	return lazyregexp.New(`(?im)^` + margin + `["']?title["']?[ \t]*:(?:[ \t\xa0]+|\r?$|\b)(.*(?:\n` + margin + `[ \t]+\S.*)*)`)
 }
 
 // maxMargin is how far all properties may be indented, in bytes, for the title to be found.

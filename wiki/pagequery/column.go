@@ -2,12 +2,12 @@ package pagequery
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/collate"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -125,9 +125,9 @@ func (c *column) learnNumbers(cells []cell) (count int) {
 
 var (
 	// version captures the numbers of a version, without the zeros that end it.
-	version = regexp.MustCompile(`^[vV]?(\d+(?:\.\d+)*?)(?:\.0+)*$`)
+	version = lazyregexp.New(`^[vV]?(\d+(?:\.\d+)*?)(?:\.0+)*$`)
 	// longVersion matches the start of one with at least three numbers.
-	longVersion = regexp.MustCompile(`^[vV]?\d+\.\d+\.\d`)
+	longVersion = lazyregexp.New(`^[vV]?\d+\.\d+\.\d`)
 )
 
 // hasVersions reports whether at least half of the cells may be versions, and one can be nothing else.

@@ -6,11 +6,11 @@ package pagequery
 import (
 	"errors"
 	"net/http"
-	"regexp"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/property"
 )
@@ -35,7 +35,7 @@ const (
 )
 
 // comparison captures the name, the operator and the value of a condition.
-var comparison = regexp.MustCompile(`(?s)^("(?:[^"\\]|\\.)*"|'[^']*'|[^=!<>≠≤≥"][^=!<>≠≤≥]*?)\s*(==|!=|<>|<=|>=|[=<>≠≤≥])\s*(.*)$`)
+var comparison = lazyregexp.New(`(?s)^("(?:[^"\\]|\\.)*"|'[^']*'|[^=!<>≠≤≥"][^=!<>≠≤≥]*?)\s*(==|!=|<>|<=|>=|[=<>≠≤≥])\s*(.*)$`)
 
 // AddCondition reads a condition such as "review < today". The error is a refusal for the user.
 func (f *Filter) AddCondition(text string) error {
@@ -58,7 +58,7 @@ func (f *Filter) AddCondition(text string) error {
 }
 
 // joined matches a value without quotes in which another comparison stands, as in "a = 1 or a = 2".
-var joined = regexp.MustCompile(`^[^"'].*[=<>]|^[=<>]`)
+var joined = lazyregexp.New(`^[^"'].*[=<>]|^[=<>]`)
 
 // anyDay stands for today where only the form of a condition matters.
 const anyDay calendar.Date = 20000101
@@ -89,7 +89,7 @@ func (f *Filter) AddColumn(name string) error {
 }
 
 // direction captures a name, and the word behind it that says which way to sort.
-var direction = regexp.MustCompile(`(?is)^(.*\S)\s+(asc|desc)(?:ending)?$`)
+var direction = lazyregexp.New(`(?is)^(.*\S)\s+(asc|desc)(?:ending)?$`)
 
 // SetSort reads an order such as "review", "review desc" or "-review".
 func (f *Filter) SetSort(text string) {
@@ -101,7 +101,7 @@ func (f *Filter) SetSort(text string) {
 }
 
 // fromToday captures the sign and the period in "today + 30 days".
-var fromToday = regexp.MustCompile(`(?i)^today(?:\s*([-+−])\s*(.*))?$`)
+var fromToday = lazyregexp.New(`(?i)^today(?:\s*([-+−])\s*(.*))?$`)
 
 // momentOf returns the days and the time that the value of a condition means. The error is [calendar.ErrNoDate], or a
 // refusal for the user.

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"html"
 	"net/url"
-	"regexp"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -13,7 +13,7 @@ import (
 const blockStart = `<pre data-language="pages"`
 
 // renderedBlock captures the embedded page that has a block, if any, and the block's text. Both are escaped.
-var renderedBlock = regexp.MustCompile(`(?s)^` + blockStart + `(?: data-page="([^"]*)")?><code class="language-pages">([^<]*)</code></pre>`)
+var renderedBlock = lazyregexp.New(`(?s)^` + blockStart + `(?: data-page="([^"]*)")?><code class="language-pages">([^<]*)</code></pre>`)
 
 // HasBlocks reports whether the HTML of a page has a pages block.
 func HasBlocks(body []byte) bool { return bytes.Contains(body, []byte(blockStart)) }

@@ -3,13 +3,13 @@ package pagequery
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // moment is a date, a time of day, or both.
@@ -36,11 +36,11 @@ const (
 
 var (
 	// timeOfDay captures what stands before a time, its hour, minute and second, a or p, and the rest.
-	timeOfDay = regexp.MustCompile(`(^|t| )(\d\d?):(\d\d)(?::(\d\d)(?:\.\d+)?)? ?(?:([ap])\.?m\b\.?)? ?(.*)$`)
+	timeOfDay = lazyregexp.New(`(^|t| )(\d\d?):(\d\d)(?::(\d\d)(?:\.\d+)?)? ?(?:([ap])\.?m\b\.?)? ?(.*)$`)
 	// zone captures the sign, the hours and the minutes of an offset, if there is one.
-	zone = regexp.MustCompile(`^(?:z|\(?(?:utc|gmt)\)?|\(?(?:utc|gmt)?([-+])(\d\d?):?(\d\d)?\)?)$`)
+	zone = lazyregexp.New(`^(?:z|\(?(?:utc|gmt)\)?|\(?(?:utc|gmt)?([-+])(\d\d?):?(\d\d)?\)?)$`)
 	// slashed captures the numbers of a date in which the day or the month may come first.
-	slashed = regexp.MustCompile(`^(\d\d?)[/-] ?(\d\d?)[/-] ?(\d{4})\b`)
+	slashed = lazyregexp.New(`^(\d\d?)[/-] ?(\d\d?)[/-] ?(\d{4})\b`)
 )
 
 // orderShownBy returns the order of day and month that a text shows its writer to use, or 0.

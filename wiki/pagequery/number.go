@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"math"
 	"math/big"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // number is an amount with the currency or unit that stood beside it, or none.
@@ -70,13 +71,13 @@ const currencies = "EUR|USD|GBP|CHF|CNY|JPY|CAD|AUD|INR|BRL|CZK|DKK|HKD|HUF|KRW|
 
 var (
 	// amount captures a sign, a currency, another sign, the digits with their marks, a power of ten, and a unit.
-	amount = regexp.MustCompile(`^[~≈]? ?([-+−–]?) ?([A-Z]{0,2}\p{Sc}|(?:` + currencies + `) ?)? ?([-−–]?)` +
+	amount = lazyregexp.New(`^[~≈]? ?([-+−–]?) ?([A-Z]{0,2}\p{Sc}|(?:` + currencies + `) ?)? ?([-−–]?)` +
 		`([.,]?\d(?:[.,'’]?\d| \d{3})*)(?:[eE]([-+]?\d\d?))? ?([\pL%°\p{Sc}][\pL%°\p{Sc}/. ]{0,15})?$`)
 	// grouped matches the whole part of a number: digits alone, or in groups as in 1,200,000 and 12,00,000.
-	grouped = regexp.MustCompile(`^\d*$|^\d{1,3}(\D\d{2,3})*\D\d{3}$`)
+	grouped = lazyregexp.New(`^\d*$|^\d{1,3}(\D\d{2,3})*\D\d{3}$`)
 	// fraction and smallWhole capture a mark that cannot separate thousands.
-	fraction   = regexp.MustCompile(`([.,])(?:\d\d?|\d{4,})$`)
-	smallWhole = regexp.MustCompile(`^(?:0?|\d{4,})([.,])`)
+	fraction   = lazyregexp.New(`([.,])(?:\d\d?|\d{4,})$`)
+	smallWhole = lazyregexp.New(`^(?:0?|\d{4,})([.,])`)
 )
 
 // partsOf returns what [amount] captures in a text, or nil.
@@ -96,7 +97,7 @@ func partsOf(text string) []string {
 
 // decimalMarkOf returns the decimal mark that digits show their writer to use, or 0. 1,200 shows none.
 func decimalMarkOf(digits string) byte {
-	for _, pattern := range []*regexp.Regexp{fraction, smallWhole} {
+	for _, pattern := range []*lazyregexp.Regexp{fraction, smallWhole} {
 		if found := pattern.FindStringSubmatch(digits); found != nil {
 			return found[1][0]
 		}

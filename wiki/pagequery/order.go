@@ -3,12 +3,12 @@ package pagequery
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/collate"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -127,13 +127,13 @@ func (r *Result) columnFor(shown []property.Page, name string) *column {
 }
 
 var (
-	isoDay      = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
-	wholeNumber = regexp.MustCompile(`^\d{1,15}$`)
+	isoDay      = lazyregexp.New(`^\d{4}-\d\d-\d\d$`)
+	wholeNumber = lazyregexp.New(`^\d{1,15}$`)
 )
 
 // isSelfEvident reports whether the pages have only words, or beside them only ISO dates or only whole numbers.
 func isSelfEvident(pages []property.Page, name string) bool {
-	var form *regexp.Regexp
+	var form *lazyregexp.Regexp
 	for i := range pages {
 		values := pages[i].Values(name)
 		if !slices.ContainsFunc(values, hasDigit) {

@@ -2,13 +2,13 @@ package property
 
 import (
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/clip"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // docs/reference/limits.md lists these limits of a [Summary].
@@ -87,7 +87,7 @@ func withLinksApart(values []string) (all []string) {
 	return all
 }
 
-var wikilink = regexp.MustCompile(`\[\[[^\[\]]+\]\]`)
+var wikilink = lazyregexp.New(`\[\[[^\[\]]+\]\]`)
 
 func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }), " ")

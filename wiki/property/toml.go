@@ -3,20 +3,20 @@ package property
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/BurntSushi/toml"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 var (
 	// tomlTable matches the line that begins a table, and captures its name. All that follows lies in tables.
-	tomlTable = regexp.MustCompile(`(?m)^[ \t]*\[+([\w."' -]+)\]+[ \t]*(?:#.*)?\r?$`)
+	tomlTable = lazyregexp.New(`(?m)^[ \t]*\[+([\w."' -]+)\]+[ \t]*(?:#.*)?\r?$`)
 	// bareTOML matches the values that forms write without quotes.
-	bareTOML = regexp.MustCompile(`^(?:true|false|\d{4}-\d\d-\d\d|-?[1-9]\d{0,14}|0)$`)
+	bareTOML = lazyregexp.New(`^(?:true|false|\d{4}-\d\d-\d\d|-?[1-9]\d{0,14}|0)$`)
 )
 
 // Limits of TOML, whose decoder needs time and memory that grow with the square of the depth.

@@ -3,13 +3,13 @@ package property
 import (
 	"bytes"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // maxName is the length of the longest name that can be added or is kept, in bytes.
@@ -17,10 +17,10 @@ const maxName = 100
 
 var (
 	// plainName matches the names that need no quotes in YAML, and bareName those in TOML.
-	plainName = regexp.MustCompile(`^[\pL\pN_][\pL\pM\pN_ ./()?-]*$`)
-	bareName  = regexp.MustCompile(`^[\w-]+$`)
+	plainName = lazyregexp.New(`^[\pL\pN_][\pL\pM\pN_ ./()?-]*$`)
+	bareName  = lazyregexp.New(`^[\w-]+$`)
 	// itemStart matches what stands before an item of a list that has a line for each.
-	itemStart = regexp.MustCompile(`^[ \t]*- +`)
+	itemStart = lazyregexp.New(`^[ \t]*- +`)
 )
 
 // Set returns a page in which a property has the given values. Only the bytes of that value differ: its quotes, its

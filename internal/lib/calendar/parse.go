@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/text/unicode/norm"
@@ -23,11 +24,16 @@ const maxText = 120
 
 var (
 	// clock matches the time behind a date, with all that follows it.
-	clock     = regexp.MustCompile(`(?:t|,? (?:at |um |à )?)\d\d?:\d\d.*$`)
-	yearFirst = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d\d?)(?: ?[-/.月] ?(\d\d?) ?[日号]?| ?月?)$`)
-	yearLast  = regexp.MustCompile(`^(\d\d?)([./-]) ?(\d\d?)[./-] ?(\d{4}|\d\d)$`)
-	token     = regexp.MustCompile(`\pL+|\d+`)
+	clock     = lazily(`(?:t|,? (?:at |um |à )?)\d\d?:\d\d.*$`)
+	yearFirst = lazily(`^(\d{4}) ?[-/.年] ?(\d\d?)(?: ?[-/.月] ?(\d\d?) ?[日号]?| ?月?)$`)
+	yearLast  = lazily(`^(\d\d?)([./-]) ?(\d\d?)[./-] ?(\d{4}|\d\d)$`)
+	token     = lazily(`\pL+|\d+`)
 )
+
+// lazily compiles an expression at its first use, so that commands start sooner.
+func lazily(text string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
+}
 
 // Parse reads a date in the spellings that people type: 2027-01-15, 15.1.2027, 1/15/2027, 2027年1月15日, and with the name
 // of the month in English, French, German or Spanish. A weekday and a time are ignored. A month without a day stands for
@@ -56,14 +62,14 @@ func ParseSpan(text string) (first, last Date, err error) {
 	}
 	text, _, _ = strings.Cut(strings.ToLower(text), "→")
 	text = strings.Join(strings.Fields(text), " ")
-	text = clock.ReplaceAllString(text, "")
-	if found := yearFirst.FindStringSubmatch(text); found != nil {
+	text = clock().ReplaceAllString(text, "")
+	if found := yearFirst().FindStringSubmatch(text); found != nil {
 		return parseYearFirst(text, found)
 	}
-	if found := yearLast.FindStringSubmatch(text); found != nil {
+	if found := yearLast().FindStringSubmatch(text); found != nil {
 		return parseYearLast(found)
 	}
-	return parseNamed(token.FindAllString(text, -1))
+	return parseNamed(token().FindAllString(text, -1))
 }
 
 // checked returns the span of one day, if there is such a day.

@@ -1,7 +1,6 @@
 package calendar
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 )
@@ -13,7 +12,7 @@ type Period struct{ Months, Days int }
 func (p Period) Negated() Period { return Period{-p.Months, -p.Days} }
 
 // counted matches a number and a unit.
-var counted = regexp.MustCompile(`^(?:every )?(\d{1,4}) ?(\pL+)$`)
+var counted = lazily(`^(?:every )?(\d{1,4}) ?(\pL+)$`)
 
 // ParsePeriod reads a length such as "6 months", "1 year", "90d" or "quarterly". A bare number has no unit, and is none.
 func ParsePeriod(text string) (p Period, ok bool) {
@@ -28,7 +27,7 @@ func ParsePeriod(text string) (p Period, ok bool) {
 	case "yearly", "annual", "annually":
 		return Period{Months: 12}, true
 	}
-	found := counted.FindStringSubmatch(text)
+	found := counted().FindStringSubmatch(text)
 	if found == nil {
 		return Period{}, false
 	}

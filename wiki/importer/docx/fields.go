@@ -2,11 +2,12 @@ package docx
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/beevik/etree"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // A field is a sequence of runs: a beginning, an instruction, a separator, the value that Word last showed, and an end.
@@ -97,14 +98,14 @@ func (r *fieldReader) begin(mark *etree.Element) {
 }
 
 var (
-	pageNumber  = regexp.MustCompile(`(?i)^\s*(PAGE|NUMPAGES|SECTIONPAGES)\b`)
-	linkAddress = regexp.MustCompile(`(?i)^\s*HYPERLINK\s+(?:"([^"]*)"|([^\s\\]\S*))?`)
-	linkAnchor  = regexp.MustCompile(`\s\\l\s+"?([^"\s]+)`)
-	reference   = regexp.MustCompile(`(?i)^\s*REF\s+(\S+).*\s\\h\b`)
-	macroButton = regexp.MustCompile(`(?is)^\s*MACROBUTTON\s+\S+\s+(.*)`)
+	pageNumber  = lazyregexp.New(`(?i)^\s*(PAGE|NUMPAGES|SECTIONPAGES)\b`)
+	linkAddress = lazyregexp.New(`(?i)^\s*HYPERLINK\s+(?:"([^"]*)"|([^\s\\]\S*))?`)
+	linkAnchor  = lazyregexp.New(`\s\\l\s+"?([^"\s]+)`)
+	reference   = lazyregexp.New(`(?i)^\s*REF\s+(\S+).*\s\\h\b`)
+	macroButton = lazyregexp.New(`(?is)^\s*MACROBUTTON\s+\S+\s+(.*)`)
 	// oldRuby matches how Word wrote a reading above a word before it had an element for that.
-	oldRuby    = regexp.MustCompile(`(?i)^\s*EQ\s.*\\s\\up\s*\d+\(([^()]*)\)[,;]([^()]*)\)`)
-	drawnField = regexp.MustCompile(`(?i)^\s*(EQ|SYMBOL|LISTNUM|AUTONUM\w*|DISPLAYBARCODE)\b`)
+	oldRuby    = lazyregexp.New(`(?i)^\s*EQ\s.*\\s\\up\s*\d+\(([^()]*)\)[,;]([^()]*)\)`)
+	drawnField = lazyregexp.New(`(?i)^\s*(EQ|SYMBOL|LISTNUM|AUTONUM\w*|DISPLAYBARCODE)\b`)
 )
 
 // anchorOf returns the bookmark to which a field links, or its address behind [AddressMark], or "".

@@ -2,11 +2,12 @@ package docx
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/beevik/etree"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // levels is how many a list has.
@@ -108,7 +109,7 @@ func (l *list) advance(depth int) {
 	l.restarts[depth] = false
 }
 
-var placeholder = regexp.MustCompile(`%[1-9]`)
+var placeholder = lazyregexp.New(`%[1-9]`)
 
 // label returns what Word writes before the paragraph that was counted last. It is empty for an ordinary bullet.
 // exact is false if a number is not in the form that Word gives it.

@@ -3,11 +3,12 @@ package docx
 import (
 	"cmp"
 	"iter"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/beevik/etree"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // maxAncestors is how many styles a property is inherited through.
@@ -17,9 +18,9 @@ const maxAncestors = 20
 type styles map[string]*etree.Element
 
 var (
-	headingStyle = regexp.MustCompile(`^heading \d\b`)
+	headingStyle = lazyregexp.New(`^heading \d\b`)
 	// movedStyle matches the styles whose paragraphs pandoc takes out of the text.
-	movedStyle = regexp.MustCompile(`(?i)^(subtitle|author|date|abstract( title)?|((table|image) )?caption)$`)
+	movedStyle = lazyregexp.New(`(?i)^(subtitle|author|date|abstract( title)?|((table|image) )?caption)$`)
 )
 
 // takeStyles returns the styles of a part, and leaves pandoc none that moves or numbers a paragraph.

@@ -13,11 +13,11 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/beevik/etree"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/textfile"
 )
 
@@ -208,8 +208,8 @@ func (r *reducer) reduce(story *etree.Element) {
 
 var (
 	// marginPart and diagramPart match the parts whose words Word shows, and pandoc does not read.
-	marginPart  = regexp.MustCompile(`^word/(header|footer)\d*\.xml$`)
-	diagramPart = regexp.MustCompile(`^word/(charts/chart|diagrams/data)\d*\.xml$`)
+	marginPart  = lazyregexp.New(`^word/(header|footer)\d*\.xml$`)
+	diagramPart = lazyregexp.New(`^word/(charts/chart|diagrams/data)\d*\.xml$`)
 )
 
 // readOtherParts counts the parts that get lost, and adds their words to the visible ones.

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // rulesFile has a line for each rule: a page or "namespace:*", a user or "@group", and a level, of which 1 may read.
@@ -40,9 +41,9 @@ func (s *site) closed(conf fs.FS) []string {
 }
 
 // admitsUsers matches the rule that lets the group of all accounts read the whole wiki.
-var admitsUsers = regexp.MustCompile(`(?m)^\s*\*\s+@user\s+(0*[1-9]|AUTH_(READ|EDIT|CREATE|UPLOAD|DELETE))`)
+var admitsUsers = lazyregexp.New(`(?m)^\s*\*\s+@user\s+(0*[1-9]|AUTH_(READ|EDIT|CREATE|UPLOAD|DELETE))`)
 
-var accessRule = regexp.MustCompile(`^([^\s\x{FFFD}]+)\s+(\S+)\s+(\d+|AUTH_[A-Z]+)$`)
+var accessRule = lazyregexp.New(`^([^\s\x{FFFD}]+)\s+(\S+)\s+(\d+|AUTH_[A-Z]+)$`)
 
 // closedScopes returns those whose rules refuse a reader, and the numbers of the lines that are no rules. Within a
 // scope the highest level counts, and DokuWiki refuses everybody for whom it finds no rule at all.
@@ -67,7 +68,7 @@ func closedScopes(rules string) (scopes []string, unread []int) {
 }
 
 // wildcard matches a scope from the first part on that stands for many names.
-var wildcard = regexp.MustCompile(`:?[^:]*(?:\*|%USER%|%GROUP%).*`)
+var wildcard = lazyregexp.New(`:?[^:]*(?:\*|%USER%|%GROUP%).*`)
 
 // nameOfScope returns the page or folder that a rule is about, or "" if the source has nothing there.
 func (s *site) nameOfScope(scope string) string {

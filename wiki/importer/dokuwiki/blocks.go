@@ -1,19 +1,19 @@
 package dokuwiki
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
 var (
-	listItem = regexp.MustCompile(`^((?:  |\t)[ \t]*)([*-])(.*)`)
-	rule     = regexp.MustCompile(`^\s*-{4,}\s*$`)
+	listItem = lazyregexp.New(`^((?:  |\t)[ \t]*)([*-])(.*)`)
+	rule     = lazyregexp.New(`^\s*-{4,}\s*$`)
 	// monospaced matches code, within which no cell ends.
-	monospaced = regexp.MustCompile(`''.+?''`)
+	monospaced = lazyregexp.New(`''.+?''`)
 	// tableCell matches a cell with the sign before it.
-	tableCell = regexp.MustCompile(`[|^][^|^]*`)
+	tableCell = lazyregexp.New(`[|^][^|^]*`)
 )
 
 // blocks returns the HTML of lines with tokens.

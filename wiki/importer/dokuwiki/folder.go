@@ -17,12 +17,12 @@ import (
 	"maps"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -153,7 +153,7 @@ func (r *reader) list(folder string) (files []string, err error) {
 	return files, err
 }
 
-var atticFile = regexp.MustCompile(`^(.+)\.(\d{1,11})\.txt(?:\.gz|\.bz2)?$`)
+var atticFile = lazyregexp.New(`^(.+)\.(\d{1,11})\.txt(?:\.gz|\.bz2)?$`)
 
 func (r *reader) listAttic() error {
 	files, err := r.list("attic")
@@ -167,7 +167,7 @@ func (r *reader) listAttic() error {
 }
 
 // safeLetter matches a character in the encoding "safe": its number less 32, in base 36.
-var safeLetter = regexp.MustCompile(`%[0-9a-z]{1,4}\]?`)
+var safeLetter = lazyregexp.New(`%[0-9a-z]{1,4}\]?`)
 
 // idOfFile returns the ID of a page or of media, whose files may have percent signs for all but ASCII.
 func (r *reader) idOfFile(file string) string {

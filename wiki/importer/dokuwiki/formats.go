@@ -2,9 +2,9 @@ package dokuwiki
 
 import (
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -22,11 +22,11 @@ var formats = map[string]format{
 }
 
 // formatStarts match the marks that Markdown does not read, by syntax.
-var formatStarts = map[string]*regexp.Regexp{
-	"dw":    regexp.MustCompile(`<su[bp]>|<del>|//|''|__|\*\*`),
-	"dw+md": regexp.MustCompile(`<su[bp]>|<del>|//|''|__`),
-	"md+dw": regexp.MustCompile(`<su[bp]>|<del>|//|''`),
-	"md":    regexp.MustCompile(`<su[bp]>`),
+var formatStarts = map[string]*lazyregexp.Regexp{
+	"dw":    lazyregexp.New(`<su[bp]>|<del>|//|''|__|\*\*`),
+	"dw+md": lazyregexp.New(`<su[bp]>|<del>|//|''|__`),
+	"md+dw": lazyregexp.New(`<su[bp]>|<del>|//|''`),
+	"md":    lazyregexp.New(`<su[bp]>`),
 }
 
 // formats replaces the marks in a paragraph by tokens. Those without a partner stay.

@@ -2,13 +2,13 @@ package dokuwiki
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
 
@@ -17,7 +17,7 @@ type site struct {
 	wiki         *oldwiki.Wiki
 	settings     settings
 	prefixes     interwiki
-	markupStart  *regexp.Regexp
+	markupStart  *lazyregexp.Regexp
 	pages, media names
 	titles       map[string]string // first headings, by name in the wiki, if links show them
 }
@@ -43,7 +43,7 @@ func (s *site) find(in names, id string) string {
 	return cmp.Or(in[s.canonicalID(id)], in[s.cleanID(id)])
 }
 
-var colons = regexp.MustCompile(`[:._-]*:[:._-]*`)
+var colons = lazyregexp.New(`[:._-]*:[:._-]*`)
 
 // cleanID normalizes an ID as DokuWiki does, but keeps accents.
 func (s *site) cleanID(id string) string {
@@ -113,7 +113,7 @@ func withoutAccents(id string) string {
 	}, spelledOut.Replace(id))
 }
 
-var leadingDots = regexp.MustCompile(`^((?:\.+:)*\.+)([^:.])`)
+var leadingDots = lazyregexp.New(`^((?:\.+:)*\.+)([^:.])`)
 
 // absolute returns the ID that a link on the page from means. That of a namespace ends with a colon.
 func absolute(from, written string) string {

@@ -1,17 +1,18 @@
 package dokuwiki
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 var (
 	// historyFile matches what only DokuWiki writes, from its folder of data on.
-	historyFile = regexp.MustCompile(`^(?:(?:media_)?meta/.+\.changes|attic/.+\.\d{9,11}\.txt(?:\.gz|\.bz2)?)$`)
+	historyFile = lazyregexp.New(`^(?:(?:media_)?meta/.+\.changes|attic/.+\.\d{9,11}\.txt(?:\.gz|\.bz2)?)$`)
 	// settingsFile matches what only DokuWiki has, from the top of its installation on.
-	settingsFile = regexp.MustCompile(`^conf/(?:users\.auth|acl\.auth|dokuwiki)\.php$`)
+	settingsFile = lazyregexp.New(`^conf/(?:users\.auth|acl\.auth|dokuwiki)\.php$`)
 	// privateFile matches the files with addresses of editors or with passwords, wherever they were copied.
-	privateFile = regexp.MustCompile(`(?:^|/)(?:(?:media_)?meta/.+\.changes|data/meta/.+\.meta|users\.auth\.php[^/]*)$`)
+	privateFile = lazyregexp.New(`(?:^|/)(?:(?:media_)?meta/.+\.changes|data/meta/.+\.meta|users\.auth\.php[^/]*)$`)
 )
 
 // The folders of DokuWiki's data, and those of its program.

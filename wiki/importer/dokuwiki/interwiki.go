@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io/fs"
 	"net/url"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -45,9 +45,9 @@ const (
 )
 
 var (
-	confComment = regexp.MustCompile(`(^|[^&\\])#.*`)
-	prefixLine  = regexp.MustCompile(`^([\w.-]+)(?:[\s\x{A0}]+([^\x{FFFD}]+))?$`)
-	placeholder = regexp.MustCompile(`\{(?:URL|NAME|SCHEME|HOST|PORT|PATH|QUERY)\}`)
+	confComment = lazyregexp.New(`(^|[^&\\])#.*`)
+	prefixLine  = lazyregexp.New(`^([\w.-]+)(?:[\s\x{A0}]+([^\x{FFFD}]+))?$`)
+	placeholder = lazyregexp.New(`\{(?:URL|NAME|SCHEME|HOST|PORT|PATH|QUERY)\}`)
 	// anywhere makes what is escaped for a query fit a path, too.
 	anywhere = strings.NewReplacer("+", "%20", "%3A", ":")
 	// inAddress escapes what an address cannot hold.

@@ -5,22 +5,22 @@ import (
 	"html"
 	"net/url"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 var (
-	externalTarget = regexp.MustCompile(`(?i)^(?:[a-z0-9.+-]+://|mailto:)`)
-	mailAddress    = regexp.MustCompile(`^[^\s@:]+@[\w.-]+\.\w+$`)
-	prefixed       = regexp.MustCompile(`(?s)^([\w.-]+)>(.*)`)
-	pictureLabel   = regexp.MustCompile(`^\{\{([^}]+)\}\}$`)
-	anchorCall     = regexp.MustCompile(`^anchor:([^:.|]+)(?::(.*))?$`) // with its name and its words
-	mediaWidth     = regexp.MustCompile(`\d+`)
+	externalTarget = lazyregexp.New(`(?i)^(?:[a-z0-9.+-]+://|mailto:)`)
+	mailAddress    = lazyregexp.New(`^[^\s@:]+@[\w.-]+\.\w+$`)
+	prefixed       = lazyregexp.New(`(?s)^([\w.-]+)>(.*)`)
+	pictureLabel   = lazyregexp.New(`^\{\{([^}]+)\}\}$`)
+	anchorCall     = lazyregexp.New(`^anchor:([^:.|]+)(?::(.*))?$`) // with its name and its words
+	mediaWidth     = lazyregexp.New(`\d+`)
 )
 
 // link returns the HTML for what stands between [[ and ]].
@@ -129,7 +129,7 @@ func withQuery(address, options string) string {
 	return address + "?" + options
 }
 
-var firstHeading = regexp.MustCompile(`(?m)^ ?==+(.+?)==+[ \t]*$|\A\s*#+ (.+)`)
+var firstHeading = lazyregexp.New(`(?m)^ ?==+(.+?)==+[ \t]*$|\A\s*#+ (.+)`)
 
 // noteTitle keeps the first heading of a page, if links without a label show it.
 func (s *site) noteTitle(p *oldwiki.Page) error {

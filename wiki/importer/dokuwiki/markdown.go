@@ -2,9 +2,9 @@ package dokuwiki
 
 import (
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -23,11 +23,11 @@ const (
 )
 
 var (
-	wholeFence   = regexp.MustCompile(`^` + fenceStart + `$`)
-	wholeLink    = regexp.MustCompile(`^` + inlineLink + `$`)
-	escapes      = regexp.MustCompile(escape)
-	delimiterRow = regexp.MustCompile(`^[|:\s-]*-[|:\s-]*$`)
-	indentedCode = regexp.MustCompile(`(?s)<pre><code>(.*?)</code></pre>`)
+	wholeFence   = lazyregexp.New(`^` + fenceStart + `$`)
+	wholeLink    = lazyregexp.New(`^` + inlineLink + `$`)
+	escapes      = lazyregexp.New(escape)
+	delimiterRow = lazyregexp.New(`^[|:\s-]*-[|:\s-]*$`)
+	indentedCode = lazyregexp.New(`(?s)<pre><code>(.*?)</code></pre>`)
 )
 
 // markdownToken is like token, for Markdown. It returns "" for other markup.

@@ -2,9 +2,9 @@ package dokuwiki
 
 import (
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
@@ -48,10 +48,10 @@ const (
 	literalTag = `<(?:code|file|sxh|html|HTML|php|PHP|nowiki)\b[^<>\n]*>`
 )
 
-var knownTag = regexp.MustCompile(boxTag + "|" + literalTag)
+var knownTag = lazyregexp.New(boxTag + "|" + literalTag)
 
 // markupStartOf returns a pattern for the beginning of all markup within which no other counts.
-func markupStartOf(s settings) *regexp.Regexp {
+func markupStartOf(s settings) *lazyregexp.Regexp {
 	starts := []string{
 		boxTag,
 		`<[\w.+-]+@[\w.-]+\.\w+>`,
@@ -74,10 +74,10 @@ func markupStartOf(s settings) *regexp.Regexp {
 	} else {
 		starts = append(starts, `~~[A-Z]+~~`, draft.AnyTag)
 	}
-	return regexp.MustCompile(strings.Join(starts, "|"))
+	return lazyregexp.New(strings.Join(starts, "|"))
 }
 
-var tagName = regexp.MustCompile(`^</?(\w+)\s*([^<>]*)>`)
+var tagName = lazyregexp.New(`^</?(\w+)\s*([^<>]*)>`)
 
 // tokens replaces the markup within which no other counts.
 func (c *conversion) tokens(text string) string {
@@ -118,7 +118,7 @@ func (c *conversion) token(s *draft.Scanner, start string) string {
 	return c.d.Literal(draft.Link(start, html.EscapeString(start)), start)
 }
 
-var indent = regexp.MustCompile(`(?m)^(?:  |\t)`)
+var indent = lazyregexp.New(`(?m)^(?:  |\t)`)
 
 // wholeLines returns the token of indented code, or of a heading.
 func (c *conversion) wholeLines(text string) string {
@@ -197,7 +197,7 @@ func (c *conversion) plugin(call string) string {
 	return c.d.Code(call)
 }
 
-var footnoteStart = regexp.MustCompile(`\(\(`)
+var footnoteStart = lazyregexp.New(`\(\(`)
 
 func (c *conversion) footnotes(text string) string {
 	s := draft.NewScanner(text)

@@ -2,10 +2,10 @@ package dokuwiki
 
 import (
 	"html"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -75,8 +75,8 @@ func isCode(p draft.Pair) bool { return strings.Contains(p.Content, "\n") && p.I
 const maxBeside = 256
 
 var (
-	tagInCall = regexp.MustCompile(`"[^"]+"|[^\s",]+`)
-	wordless  = regexp.MustCompile(`\{\{.*?\}\}|~~[A-Z].*?~~|<[^<>]*>|\\\\|\s`)
+	tagInCall = lazyregexp.New(`"[^"]+"|[^\s",]+`)
+	wordless  = lazyregexp.New(`\{\{.*?\}\}|~~[A-Z].*?~~|<[^<>]*>|\\\\|\s`)
 )
 
 // tagWords returns the HTML that a call of the plugin "tag", which was just taken, leaves in a cell or a sentence.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -86,9 +86,9 @@ const phpString = `'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"`
 
 var (
 	// assignment matches one with its name and its value as groups, and the comments and strings that hide one.
-	assignment = regexp.MustCompile(`(?s)/\*.*?\*/|(?://|#)[^\n]*|` + phpString +
+	assignment = lazyregexp.New(`(?s)/\*.*?\*/|(?://|#)[^\n]*|` + phpString +
 		`|\$conf\s*\[\s*['"](\w+)['"]\s*\]\s*=((?:` + phpString + `|[^;'"])*?)(?:;|\?>|$)`)
-	constant = regexp.MustCompile(`^(?:'([^'\\]*)'|"([^"\\$]*)"|(\d+)|(?i:(true)|(false)))$`)
+	constant = lazyregexp.New(`^(?:'([^'\\]*)'|"([^"\\$]*)"|(\d+)|(?i:(true)|(false)))$`)
 )
 
 // apply takes the settings from PHP, and returns the names of those whose values it cannot follow.
@@ -100,7 +100,7 @@ func (s settings) apply(source string) (ignored []string) {
 			continue
 		}
 		value, isConstant := valueOf(found[2])
-		if isConstant && regexp.MustCompile(`^(?:`+setting.values+`)$`).MatchString(value) {
+		if isConstant && lazyregexp.New(`^(?:`+setting.values+`)$`).MatchString(value) {
 			s[name] = value
 		} else if !slices.Contains(ignored, name) {
 			ignored = append(ignored, name)

@@ -3,9 +3,9 @@ package dokuwiki
 import (
 	"cmp"
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
@@ -21,14 +21,14 @@ const (
 )
 
 var (
-	shownMixed = regexp.MustCompile(shownMarkdown + shownOwn + shownAlways)
+	shownMixed = lazyregexp.New(shownMarkdown + shownOwn + shownAlways)
 	// shown has those patterns, by syntax.
-	shown = map[string]*regexp.Regexp{
-		"dw": regexp.MustCompile(shownOwn + shownAlways + "|" + draft.AnyTag), "md": regexp.MustCompile(shownMarkdown + shownAlways),
+	shown = map[string]*lazyregexp.Regexp{
+		"dw": lazyregexp.New(shownOwn + shownAlways + "|" + draft.AnyTag), "md": lazyregexp.New(shownMarkdown + shownAlways),
 		"dw+md": shownMixed, "md+dw": shownMixed,
 	}
-	formatPair = regexp.MustCompile(`\*\*(.*?)\*\*|//(.*?)//|__(.*?)__|''(.*?)''`)
-	htmlMarkup = regexp.MustCompile(`(?is)<!--.*?(?:-->|$)|<script.*?(?:</script>|$)|<style.*?(?:</style>|$)|<[^<>]*>`)
+	formatPair = lazyregexp.New(`\*\*(.*?)\*\*|//(.*?)//|__(.*?)__|''(.*?)''`)
+	htmlMarkup = lazyregexp.New(`(?is)<!--.*?(?:-->|$)|<script.*?(?:</script>|$)|<style.*?(?:</style>|$)|<[^<>]*>`)
 )
 
 // Visible implements [oldwiki.Markup].

@@ -2,9 +2,10 @@ package draft
 
 import (
 	"html"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Code returns a token for code within a line.
@@ -12,7 +13,7 @@ func (d *Draft) Code(code string) string {
 	return d.Literal("<code>"+html.EscapeString(d.Plain(code))+"</code>", code)
 }
 
-var languageName = regexp.MustCompile(`^\w[\w+#-]*$`)
+var languageName = lazyregexp.New(`^\w[\w+#-]*$`)
 
 // CodeBlock returns a token for lines of code. The language may be empty.
 func (d *Draft) CodeBlock(language, code string) string {
@@ -58,7 +59,7 @@ func (d *Draft) Preformatted(text string) string {
 	return d.Block("<p>"+d.Monospace(strings.Trim(text, "\n"))+"</p>", text)
 }
 
-var trimmedLine = regexp.MustCompile(`\S(?:.*\S)?`)
+var trimmedLine = lazyregexp.New(`\S(?:.*\S)?`)
 
 // codeSpans returns HTML without blocks for lines of code.
 func codeSpans(code string) string {

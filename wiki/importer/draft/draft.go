@@ -8,11 +8,11 @@ import (
 	"cmp"
 	"errors"
 	"html"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -24,10 +24,10 @@ const (
 )
 
 var (
-	token      = regexp.MustCompile(tokenStart + `\d+` + tokenEnd)
-	tokenOrTag = regexp.MustCompile(`<[^>]*>|` + token.String())
-	verbatim   = regexp.MustCompile(verbatimStart + `\\?\$?[0-9a-f]*` + verbatimEnd)
-	reference  = regexp.MustCompile(`&#?\w{1,32};`)
+	token      = lazyregexp.New(tokenStart + `\d+` + tokenEnd)
+	tokenOrTag = lazyregexp.New(`<[^>]*>|` + token.String())
+	verbatim   = lazyregexp.New(verbatimStart + `\\?\$?[0-9a-f]*` + verbatimEnd)
+	reference  = lazyregexp.New(`&#?\w{1,32};`)
 )
 
 // MissingFiles is the key of [Draft.Changes] for links to uploads that the source lacks.

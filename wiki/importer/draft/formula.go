@@ -1,12 +1,13 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // spacedWords matches a formula that the wiki could take for the prose between two prices.
-var spacedWords = regexp.MustCompile(`^(?:[^\\^=]*\pL\pL,? |\d[^\\^=]* )\pL\pL[^\\^=]*$`)
+var spacedWords = lazyregexp.New(`^(?:[^\\^=]*\pL\pL,? |\d[^\\^=]* )\pL\pL[^\\^=]*$`)
 
 // Math returns a token for a formula in TeX. It is joined into one line, so it must have no comments.
 func (d *Draft) Math(tex string, display bool) string {

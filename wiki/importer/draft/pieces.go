@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"html"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -43,7 +43,7 @@ func Link(url, label string) string {
 	return label + " (" + written + ")"
 }
 
-var allowedAddress = regexp.MustCompile(`(?i)^(?:(?:https?|ftps?|sftp|ssh|smb)://|mailto:|tel:|` + targetScheme + `)`)
+var allowedAddress = lazyregexp.New(`(?i)^(?:(?:https?|ftps?|sftp|ssh|smb)://|mailto:|tel:|` + targetScheme + `)`)
 
 // LocalLink returns the HTML of a link to a path of the wiki that is neither a page nor a file.
 func LocalLink(path, label string) string {

@@ -1,8 +1,9 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // The styles that say that words do not count.
@@ -12,8 +13,8 @@ const (
 )
 
 var (
-	striking = regexp.MustCompile(`(?i)text-decoration(?:-line)?\s*:[^;]*line-through`)
-	hiding   = regexp.MustCompile(`(?i)\b(?:display\s*:\s*none|visibility\s*:\s*hidden)`)
+	striking = lazyregexp.New(`(?i)text-decoration(?:-line)?\s*:[^;]*line-through`)
+	hiding   = lazyregexp.New(`(?i)\b(?:display\s*:\s*none|visibility\s*:\s*hidden)`)
 )
 
 // Style returns CSS that strikes or hides words if the attributes of an element do so, or "".
@@ -28,10 +29,10 @@ func Style(attributes string) (css string) {
 }
 
 var (
-	tagOrText = regexp.MustCompile(`(?s)<!--.*?(?:-->|$)|<[^<>]*>|[^<]+|<`)
-	blockTag  = regexp.MustCompile(`(?i)^</?(?:blockquote|caption|center|div|d[dlt]|h[1-6r]|li|[ou]l|p|pre|table|t[dhr]|tbody|tfoot|thead)[\s/>]`)
-	namedTag  = regexp.MustCompile(`^<(/?)(\w+)`)
-	strikeTag = regexp.MustCompile(`(?i)<(?:s|strike|del)[\s>]`)
+	tagOrText = lazyregexp.New(`(?s)<!--.*?(?:-->|$)|<[^<>]*>|[^<]+|<`)
+	blockTag  = lazyregexp.New(`(?i)^</?(?:blockquote|caption|center|div|d[dlt]|h[1-6r]|li|[ou]l|p|pre|table|t[dhr]|tbody|tfoot|thead)[\s/>]`)
+	namedTag  = lazyregexp.New(`^<(/?)(\w+)`)
+	strikeTag = lazyregexp.New(`(?i)<(?:s|strike|del)[\s>]`)
 )
 
 // reach counts the open elements that strike and that hide, or is what a tag adds to these counts.

@@ -2,8 +2,9 @@ package draft
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Scanner copies a text, while its user replaces parts of it. It takes linear time even if marks are never closed.
@@ -29,7 +30,7 @@ func NewScanner(text string) *Scanner {
 func (s *Scanner) skip(n int) { s.rest, s.lower = s.rest[n:], s.lower[n:] }
 
 // Next copies the text before the next match of a pattern, and takes the match. It returns "" at the end.
-func (s *Scanner) Next(pattern *regexp.Regexp) string {
+func (s *Scanner) Next(pattern *lazyregexp.Regexp) string {
 	at := pattern.FindStringIndex(s.rest)
 	if at == nil {
 		return ""

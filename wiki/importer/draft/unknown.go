@@ -1,8 +1,9 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // AnyTag is a pattern for the start tag of an extension or a plugin. No link or call begins within it.
@@ -19,7 +20,7 @@ const (
 
 // wikiMarkup matches a link, a picture, a parameter, a heading or a table of MediaWiki or DokuWiki. A tag around those
 // arranges prose, as tabs and columns do.
-var wikiMarkup = regexp.MustCompile(`(?m)(?:^|\s)(?:\[\[:?\pL|\{\{ ?:)|\{\{\{\w|^==+ *\pL.*== *$|^\{\||^\^.*[|^] *$`)
+var wikiMarkup = lazyregexp.New(`(?m)(?:^|\s)(?:\[\[:?\pL|\{\{ ?:)|\{\{\{\w|^==+ *\pL.*== *$|^\{\||^\^.*[|^] *$`)
 
 // Pair is a start tag that the importer does not know, with what stands between it and its end tag.
 type Pair struct {

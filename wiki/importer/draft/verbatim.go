@@ -2,8 +2,9 @@ package draft
 
 import (
 	"encoding/hex"
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Verbatim returns a word for HTML that becomes exactly this Markdown.
@@ -25,7 +26,7 @@ func Restore(markdown string) string {
 }
 
 var (
-	tableRow = regexp.MustCompile(`^(?:[> ]|- |\d+\. )*\| .*\|\s*$`)
+	tableRow = lazyregexp.New(`^(?:[> ]|- |\d+\. )*\| .*\|\s*$`)
 	// barsInFormula writes TeX for a cell, in which \| is a single bar.
 	barsInFormula = strings.NewReplacer(`\\|`, `\\ \|`, `\\`, `\\`, `\|$`, `\Vert$`, `\|`, `\Vert `, `|`, `\|`)
 )
@@ -59,8 +60,8 @@ const separator = "<!-- -->"
 
 var (
 	// clearFormula matches those that the wiki recognizes within a word, as in H$_2$O.
-	clearFormula = regexp.MustCompile(`^\$+(?:[_^]\w|\\[a-zA-Z]{2,})\$+$`)
-	variableSign = regexp.MustCompile(`^[\w({/]`)
+	clearFormula = lazyregexp.New(`^\$+(?:[_^]\w|\\[a-zA-Z]{2,})\$+$`)
+	variableSign = lazyregexp.New(`^[\w({/]`)
 )
 
 // apart separates Markdown from the neighbors with which it would form something else.

@@ -9,11 +9,11 @@ import (
 	"io"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/importer/report"
@@ -38,9 +38,9 @@ const (
 
 var (
 	// notionPart matches the archives into which Notion splits an export.
-	notionPart = regexp.MustCompile(`Export\w*-[0-9a-f-]{36}-Part-\d+\.zip$`)
+	notionPart = lazyregexp.New(`Export\w*-[0-9a-f-]{36}-Part-\d+\.zip$`)
 	// outside matches the names that lead out of the folder into which an archive is unpacked.
-	outside = regexp.MustCompile(`^/|^[A-Za-z]:/|(^|/)\.\.(/|$)`)
+	outside = lazyregexp.New(`^/|^[A-Za-z]:/|(^|/)\.\.(/|$)`)
 )
 
 // archive collects the entries of a zip file, and of those that it wraps.
@@ -231,7 +231,7 @@ func isDamage(err error) bool {
 }
 
 // exportFolder matches the folder around an export of Notion.
-var exportFolder = regexp.MustCompile(`^(?:[0-9a-f-]{36}_)?Export\w*-[0-9a-f-]{36}(?:-Part-\d+)?(?:/|$)`)
+var exportFolder = lazyregexp.New(`^(?:[0-9a-f-]{36}_)?Export\w*-[0-9a-f-]{36}(?:-Part-\d+)?(?:/|$)`)
 
 // WithoutExportFolder cuts the folder that has another name in each export.
 func WithoutExportFolder(file string) string {

@@ -1,11 +1,12 @@
 package ignore
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // end closes each path and pattern. go-git lets a pattern also match all that lies below a match, so that "!docs/" would
@@ -21,7 +22,7 @@ type pattern struct {
 }
 
 // innerStars matches stars that are no whole segment. git takes them as one.
-var innerStars = regexp.MustCompile(`\*{2,}`)
+var innerStars = lazyregexp.New(`\*{2,}`)
 
 // parse returns the patterns in the text of a .gitignore.
 func parse(text string) (patterns []pattern) {

@@ -5,11 +5,11 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/importer/mdx"
 	"github.com/erwik/erwik/wiki/page"
@@ -81,7 +81,7 @@ func (inv *Inventory) MayPublish(file string) bool {
 }
 
 // serverFile matches the files at the top of a site that a node serves by itself. Their names are reserved.
-var serverFile = regexp.MustCompile(`^(robots\.txt|sitemap\.xml|favicon\.[^/]*)$`)
+var serverFile = lazyregexp.New(`^(robots\.txt|sitemap\.xml|favicon\.[^/]*)$`)
 
 // Enter lists a file that was admitted. A Markdown file becomes a page, and so does MDX if the source is a tree.
 // Any other file becomes an attachment; a hidden one only if a page uses it. Hidden folders have no pages.

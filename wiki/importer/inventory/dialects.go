@@ -1,10 +1,10 @@
 package inventory
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
 
@@ -16,11 +16,11 @@ const (
 
 var (
 	// sizedPicture matches ![words](a.png =500x), as in Azure DevOps, and Outline's ![words](a.png "left-50 =500x300").
-	sizedPicture = regexp.MustCompile(`(!\[[^\[\]\n|]*)(\]\([^\s]+) +(?:"(?:(?:left|right)-50|full-width)? ?)?=(\d{1,4})x\d{0,4}"?\)`)
-	mention      = regexp.MustCompile(`@\[([^\[\]\n]+)\]\(mention://[^\s()]+\)`)
+	sizedPicture = lazyregexp.New(`(!\[[^\[\]\n|]*)(\]\([^\s]+) +(?:"(?:(?:left|right)-50|full-width)? ?)?=(\d{1,4})x\d{0,4}"?\)`)
+	mention      = lazyregexp.New(`@\[([^\[\]\n]+)\]\(mention://[^\s()]+\)`)
 	// emptyParagraphs matches how Outline writes them.
-	emptyParagraphs = regexp.MustCompile(`\n\n(?:\\\n+)*\\\n(?:\n|$)`)
-	unreadForm      = regexp.MustCompile(`[\pL.,] ?\^\[\pL+ [^\]\n]+\]|^\s*[-*] \[[/?!>-]\] `)
+	emptyParagraphs = lazyregexp.New(`\n\n(?:\\\n+)*\\\n(?:\n|$)`)
+	unreadForm      = lazyregexp.New(`[\pL.,] ?\^\[\pL+ [^\]\n]+\]|^\s*[-*] \[[/?!>-]\] `)
 	// dialectSigns are much cheaper to find than those.
 	dialectSigns = []string{"![", "mention://", "mermaidjs", "\n\\\n", "^[", "- [", "* ["}
 )

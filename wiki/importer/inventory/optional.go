@@ -5,11 +5,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/importer/filetree"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
@@ -28,13 +28,13 @@ var staticFolders = []string{"static", "website/static", "public", ".vuepress/pu
 
 var (
 	// mayLinkToOptional matches the texts that may link to a picture, or to an optional file.
-	mayLinkToOptional = regexp.MustCompile(`\.(?i:` + mdtext.MediaEndings + `|attachments|assets|gitbook)`)
+	mayLinkToOptional = lazyregexp.New(`\.(?i:` + mdtext.MediaEndings + `|attachments|assets|gitbook)`)
 	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
-	uploads = regexp.MustCompile(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
+	uploads = lazyregexp.New(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
 	// discarded matches the folders of editors for deleted files and old versions.
-	discarded = regexp.MustCompile(`(^|/)\.(trash|stversions)/`)
+	discarded = lazyregexp.New(`(^|/)\.(trash|stversions)/`)
 	// leadingDots matches what hides the parts of a path.
-	leadingDots = regexp.MustCompile(`(^|/)\.+`)
+	leadingDots = lazyregexp.New(`(^|/)\.+`)
 )
 
 // optionalFiles has the files that are imported only if a page uses them.

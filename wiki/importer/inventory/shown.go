@@ -2,15 +2,15 @@ package inventory
 
 import (
 	"context"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
 
 var (
 	// shownTag matches an end tag, or a start tag that is no placeholder: it is empty or has a value.
-	shownTag = regexp.MustCompile(`</([a-zA-Z][\w.-]{0,39})>|<([a-zA-Z][\w.-]{0,39})(?:\s[\w\s:-]*=|\s*/>)`)
+	shownTag = lazyregexp.New(`</([a-zA-Z][\w.-]{0,39})>|<([a-zA-Z][\w.-]{0,39})(?:\s[\w\s:-]*=|\s*/>)`)
 	// withoutEscapes removes the brackets that the site showed, too.
 	withoutEscapes = strings.NewReplacer(`\<`, "", "&lt;", "")
 )

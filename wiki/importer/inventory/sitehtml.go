@@ -7,11 +7,11 @@ package inventory
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdx"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
@@ -26,11 +26,11 @@ const (
 )
 
 var (
-	anyTag = regexp.MustCompile(`<(/?)(` + hiddenElements + `|` + voidElements + `|` + wrapperElements + `|input|img|a)` +
+	anyTag = lazyregexp.New(`<(/?)(` + hiddenElements + `|` + voidElements + `|` + wrapperElements + `|input|img|a)` +
 		`(\s(?:"[^"<]*"|'[^'<]*'|\{[^<{}]*\}|[^<>"'` + "`" + `])*|/)?>`)
-	markedNumber = regexp.MustCompile(mark + `(\d+)` + mark)
+	markedNumber = lazyregexp.New(mark + `(\d+)` + mark)
 	// pictureLabel follows a checkbox that a style sheet hides, and uses to enlarge the picture.
-	pictureLabel = regexp.MustCompile(`^<label for=[^<>]+>(!\[[^\]\n]*\]\([^)\n]*\)|<img[^<>]*>)</label>`)
+	pictureLabel = lazyregexp.New(`^<label for=[^<>]+>(!\[[^\]\n]*\]\([^)\n]*\)|<img[^<>]*>)</label>`)
 )
 
 type tag struct {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -72,7 +72,7 @@ func CandidatePaths(from, target string) []string {
 const MediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
 	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
 
-var media = regexp.MustCompile(`\.(?i:` + MediaEndings + `)$`)
+var media = lazyregexp.New(`\.(?i:` + MediaEndings + `)$`)
 
 // IsMedia reports whether a file is one that pages show or offer. A link to anything else, such as
 // .aws/credentials, must not publish it.

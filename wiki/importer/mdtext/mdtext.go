@@ -3,8 +3,9 @@
 package mdtext
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // FirstLine returns the first line of a text, with its newline.
@@ -16,7 +17,7 @@ func FirstLine(text string) string {
 }
 
 // fenceStart matches a line that begins or ends a block of code.
-var fenceStart = regexp.MustCompile("^[ \t>]*(?:[-*+] |\\d+\\. )?(`{3,}|~{3,})([^`]*)$")
+var fenceStart = lazyregexp.New("^[ \t>]*(?:[-*+] |\\d+\\. )?(`{3,}|~{3,})([^`]*)$")
 
 // Fence follows the blocks of code in a text, line by line.
 type Fence string
@@ -66,7 +67,7 @@ func MapPassages(text string, change func(prose string) string) string {
 	return b.String() + change(prose.String())
 }
 
-var codeSpan = regexp.MustCompile("``+.*?``+|`[^`]*`")
+var codeSpan = lazyregexp.New("``+.*?``+|`[^`]*`")
 
 // MapOutsideCode changes the parts of a line that are not code.
 func MapOutsideCode(line string, change func(words string) string) string {
@@ -94,7 +95,7 @@ func RenameLanguage(text, from, to string) string {
 }
 
 // markupSigns matches what Markdown would not show as it is.
-var markupSigns = regexp.MustCompile("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
+var markupSigns = lazyregexp.New("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
 
 // Escape returns Markdown that shows a line of text as it is.
 func Escape(text string) string {

@@ -1,14 +1,15 @@
 package mdx
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 var (
 	// constant matches a value that is a number, a string, or the address of a file as Docusaurus writes it.
-	constant    = regexp.MustCompile(`=\{\s*(?:(\d+)|(require\(|useBaseUrl\()?\s*["'` + "`]([^\"'`$<>]+)[\"'`" + `]\s*\)?(?:\.default)?)\s*\}`)
-	styleObject = regexp.MustCompile(`\s+style=\{\{[^{}]*\}\}`)
+	constant    = lazyregexp.New(`=\{\s*(?:(\d+)|(require\(|useBaseUrl\()?\s*["'` + "`]([^\"'`$<>]+)[\"'`" + `]\s*\)?(?:\.default)?)\s*\}`)
+	styleObject = lazyregexp.New(`\s+style=\{\{[^{}]*\}\}`)
 )
 
 // PlainAttributes writes the constant values in a tag of JSX as HTML does. It removes the style, as the wiki would.

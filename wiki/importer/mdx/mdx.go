@@ -7,9 +7,9 @@ import (
 	"bytes"
 	"cmp"
 	"path"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -23,14 +23,14 @@ const (
 
 var (
 	// componentImport matches how a .md file of Docusaurus shows that it is MDX.
-	componentImport    = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
-	docusaurusProperty = regexp.MustCompile(`(?m)^(sidebar_\w+: |hide_title: |id: [a-z]+(-\w+)*\s*$)`)
-	sidebarProperty    = regexp.MustCompile(`(?m)^sidebar_(label|position): `)
-	docusaurusImport   = regexp.MustCompile(`^import .* from ['"]@docusaurus/`)
-	statement          = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
-	partialImport      = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
-	tagStart           = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
-	endTag             = regexp.MustCompile(`</([A-Z][\w.]*|iframe)\s*>`)
+	componentImport    = lazyregexp.New(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
+	docusaurusProperty = lazyregexp.New(`(?m)^(sidebar_\w+: |hide_title: |id: [a-z]+(-\w+)*\s*$)`)
+	sidebarProperty    = lazyregexp.New(`(?m)^sidebar_(label|position): `)
+	docusaurusImport   = lazyregexp.New(`^import .* from ['"]@docusaurus/`)
+	statement          = lazyregexp.New(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
+	partialImport      = lazyregexp.New(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
+	tagStart           = lazyregexp.New(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
+	endTag             = lazyregexp.New(`</([A-Z][\w.]*|iframe)\s*>`)
 )
 
 // IsFile reports whether a file is MDX, by its name.

@@ -1,14 +1,14 @@
 package mdx
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
 
 // notProse matches statements up to the next blank line, comments, and the tags of components.
-var notProse = regexp.MustCompile(`(?m)^(?:import|export) (?:.+\n?)+|(?s:\{/\*.*?\*/\})|` +
+var notProse = lazyregexp.New(`(?m)^(?:import|export) (?:.+\n?)+|(?s:\{/\*.*?\*/\})|` +
 	`</?(?:[A-Z][\w.]*|iframe)(?:"[^"]*"|'[^']*'|\{(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*\}|[^<>"'{])*>`)
 
 // Prose returns the Markdown that stands between the scripts and tags of a page. It shares no code with [Convert], so

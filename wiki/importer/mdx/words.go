@@ -1,20 +1,20 @@
 package mdx
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
 
 var (
 	// tagValue matches a property whose value is a string, or elements without expressions.
-	tagValue = regexp.MustCompile(`([\w-]+)=(?:\{\s*)?(?:"([^"]*)"|'([^']*)'|` + "`([^`{]*)`" + `|(<[^{}]*>)\s*\})`)
+	tagValue = lazyregexp.New(`([\w-]+)=(?:\{\s*)?(?:"([^"]*)"|'([^']*)'|` + "`([^`{]*)`" + `|(<[^{}]*>)\s*\})`)
 	// anyTag also matches one that goes on in the next line.
-	anyTag     = regexp.MustCompile(`<[^<>]*>?`)
-	wordOrCell = regexp.MustCompile(`[\pL\pN|]`)
+	anyTag     = lazyregexp.New(`<[^<>]*>?`)
+	wordOrCell = lazyregexp.New(`[\pL\pN|]`)
 	// unfinished matches a line of prose that ends within a sentence.
-	unfinished = regexp.MustCompile(`^\s*[^\s#:<].*[\pL,]\s*$`)
+	unfinished = lazyregexp.New(`^\s*[^\s#:<].*[\pL,]\s*$`)
 )
 
 // properties returns the words in the properties of a tag, by name.

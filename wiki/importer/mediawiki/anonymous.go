@@ -2,8 +2,9 @@ package mediawiki
 
 import (
 	"net/netip"
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 func isAddress(s string) bool {
@@ -25,13 +26,13 @@ func isAnonymous(t title) bool {
 
 var (
 	// addressLink matches a link that may be part of an anonymous signature.
-	addressLink = regexp.MustCompile(`\[\[([^\[\]|\n]+[:/][0-9A-Fa-f]*[.:][0-9A-Fa-f.:]+)(?:\|[^\[\]\n]*)?\]\]`)
+	addressLink = lazyregexp.New(`\[\[([^\[\]|\n]+[:/][0-9A-Fa-f]*[.:][0-9A-Fa-f.:]+)(?:\|[^\[\]\n]*)?\]\]`)
 	// unsigned matches the template with which others sign for an editor.
-	unsigned = regexp.MustCompile(`(?i)\{\{\s*unsign[^{}]*\}\}`)
+	unsigned = lazyregexp.New(`(?i)\{\{\s*unsign[^{}]*\}\}`)
 	// addressLike matches what may be an IP address.
-	addressLike = regexp.MustCompile(`\b(?:\d{1,3}(?:\.\d{1,3}){3}|[0-9A-Fa-f]{1,4}(?::[0-9A-Fa-f]{0,4}){2,7})\b`)
+	addressLike = lazyregexp.New(`\b(?:\d{1,3}(?:\.\d{1,3}){3}|[0-9A-Fa-f]{1,4}(?::[0-9A-Fa-f]{0,4}){2,7})\b`)
 	// summaryLink matches a link, with the words that it shows as the group.
-	summaryLink = regexp.MustCompile(`\[\[(?:[^\[\]|]*\|)?([^\[\]]*)\]\]`)
+	summaryLink = lazyregexp.New(`\[\[(?:[^\[\]|]*\|)?([^\[\]]*)\]\]`)
 )
 
 // withoutSignatures replaces the addresses that name editors. Others are what the page is about.

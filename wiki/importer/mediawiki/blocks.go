@@ -2,9 +2,9 @@ package mediawiki
 
 import (
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -16,15 +16,15 @@ const (
 )
 
 var (
-	blockTag   = regexp.MustCompile(`(?i)^\s*</?(?:` + blockElements + `)[\s/>]`)
-	allowedTag = regexp.MustCompile(`(?i)^</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>$`)
+	blockTag   = lazyregexp.New(`(?i)^\s*</?(?:` + blockElements + `)[\s/>]`)
+	allowedTag = lazyregexp.New(`(?i)^</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>$`)
 	// meaningless matches what only tells MediaWiki where to show something.
-	meaningless = regexp.MustCompile(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|(?:section|templatestyles)\s[^<>]*)\s*/>|` +
+	meaningless = lazyregexp.New(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|(?:section|templatestyles)\s[^<>]*)\s*/>|` +
 		`__(?:(?:NO|FORCE)?TOC|NOEDITSECTION|(?:NO)?NEWSECTIONLINK|(?:NO)?INDEX|HIDDENCAT|NOGALLERY|NOTITLE|` +
 		`(?:KEIN_)?INHALTSVERZEICHNIS)__`)
-	tagOrAddress = regexp.MustCompile(`(?i:</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>)|` + bareURL)
-	wrappedTag   = regexp.MustCompile(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
-	heading      = regexp.MustCompile(`^=.+=\s*$`)
+	tagOrAddress = lazyregexp.New(`(?i:</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>)|` + bareURL)
+	wrappedTag   = lazyregexp.New(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
+	heading      = lazyregexp.New(`^=.+=\s*$`)
 	// substitutes are for the blocks that Markdown would run together.
 	substitutes = strings.NewReplacer("<dd>", "<blockquote>", "</dd>", "</blockquote>", "<center>", "<div>", "</center>", "</div>")
 )
@@ -141,7 +141,7 @@ func (c *conversion) noteOpen(tag string) {
 }
 
 // sloppyAttribute matches an attribute whose value may lack its closing quote.
-var sloppyAttribute = regexp.MustCompile(`([\w:-]+)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|(\S*)))?`)
+var sloppyAttribute = lazyregexp.New(`([\w:-]+)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|(\S*)))?`)
 
 // wellFormed writes a tag anew. MediaWiki ends it at the first ">", where HTML would go on to the next quote.
 func wellFormed(tag string) string {

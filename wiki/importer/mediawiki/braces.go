@@ -1,10 +1,10 @@
 package mediawiki
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -52,8 +52,8 @@ const (
 )
 
 var (
-	braceSyntax = regexp.MustCompile(`\{\{+|\}\}+|\[\[|\]\]|[|=]|` + tagStart.String())
-	wikitextTag = regexp.MustCompile(`^(?:` + wikitextTags + `)$`)
+	braceSyntax = lazyregexp.New(`\{\{+|\}\}+|\[\[|\]\]|[|=]|` + tagStart.String())
+	wikitextTag = lazyregexp.New(`^(?:` + wikitextTags + `)$`)
 )
 
 // parseBraces returns the nodes of a text without comments.

@@ -3,11 +3,11 @@ package mediawiki
 import (
 	"html"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -24,9 +24,9 @@ var (
 	withoutCallMarks = strings.NewReplacer(callStart, "", callEnd, "", callBar, "", callEquals, "", callEmbeds, "")
 	withBraces       = strings.NewReplacer(callStart, "{{", callEnd, "}}", callBar, "|", callEquals, "=", callEmbeds, ":")
 
-	callMarks = marks{callStart, callEnd, regexp.MustCompile(callStart + "|" + callEnd)}
+	callMarks = marks{callStart, callEnd, lazyregexp.New(callStart + "|" + callEnd)}
 	// blockMarkup matches what one line cannot hold.
-	blockMarkup = regexp.MustCompile(`\n(?:[*#:;=\n]|\{\|)|^\{\|`)
+	blockMarkup = lazyregexp.New(`\n(?:[*#:;=\n]|\{\|)|^\{\|`)
 )
 
 // field is an argument of a call, with tokens for its links.

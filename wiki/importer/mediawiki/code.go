@@ -1,18 +1,18 @@
 package mediawiki
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
 var (
 	// codeElement matches code, which may span lines.
-	codeElement = regexp.MustCompile(`(?i)<(code|tt|kbd|samp)(?:\s[^<>]*)?>`)
+	codeElement = lazyregexp.New(`(?i)<(code|tt|kbd|samp)(?:\s[^<>]*)?>`)
 	// codeQuotes matches bold and slanted words, as groups. Other apostrophes more likely belong to the code.
-	codeQuotes = regexp.MustCompile(`'{5}([^'\n]+)'{5}|'''([^'\n]+)'''|''([\pL\pN](?:[^'\n]*[\pL\pN.])?)''`)
-	inlineTag  = regexp.MustCompile(`(?i)<(/?)(` + inlineElements + `)(?:\s[^<>]*)?/?>`)
+	codeQuotes = lazyregexp.New(`'{5}([^'\n]+)'{5}|'''([^'\n]+)'''|''([\pL\pN](?:[^'\n]*[\pL\pN.])?)''`)
+	inlineTag  = lazyregexp.New(`(?i)<(/?)(` + inlineElements + `)(?:\s[^<>]*)?/?>`)
 )
 
 // codeElements replaces the elements for code. Those that hold several lines become blocks.
@@ -34,7 +34,7 @@ func (c *conversion) codeElements(text string) string {
 	return s.String()
 }
 
-var breakTag = regexp.MustCompile(`(?i)</?br\s*/?>\n?`)
+var breakTag = lazyregexp.New(`(?i)</?br\s*/?>\n?`)
 
 // plainCode removes the formats that only change the font, and makes tokens of those that change the meaning. A tag
 // that is never closed was meant as code, as in List<b>.
@@ -71,7 +71,7 @@ func (c *conversion) isPreformatted(line string) bool {
 	return !c.holdsBlock(line)
 }
 
-var tableTag = regexp.MustCompile(`(?i)</?(?:table|t[dhr])[\s>]`)
+var tableTag = lazyregexp.New(`(?i)</?(?:table|t[dhr])[\s>]`)
 
 // holdsBlock reports whether a line is indented only for the eye, as templates do with their tables.
 func (c *conversion) holdsBlock(line string) bool {

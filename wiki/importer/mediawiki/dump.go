@@ -14,10 +14,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/textfile"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
@@ -43,7 +43,7 @@ func unpack(dump io.Reader) (io.Reader, error) {
 	return plain, nil
 }
 
-var rootElement = regexp.MustCompile(`^(?s:\s|<\?.*?\?>|<!.*?>)*<mediawiki[\s>]`)
+var rootElement = lazyregexp.New(`^(?s:\s|<\?.*?\?>|<!.*?>)*<mediawiki[\s>]`)
 
 // IsDump reports whether a file begins like a dump.
 func IsDump(file io.Reader) bool {

@@ -2,11 +2,11 @@ package mediawiki
 
 import (
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -56,7 +56,7 @@ func (e *expansion) trimmed(nodes []node, args arguments) string {
 	return strings.TrimSpace(e.text(nodes, args))
 }
 
-var decimal = regexp.MustCompile(`^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$`)
+var decimal = lazyregexp.New(`^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$`)
 
 // operandOf returns a value in the form in which conditions compare it: 01 equals 1.0, and &amp; equals &.
 func operandOf(value string) string {

@@ -2,10 +2,11 @@ package mediawiki
 
 import (
 	"net/url"
-	"regexp"
 	"strings"
 
 	"golang.org/x/text/language"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // otherWikis are the standard prefixes of links to other sites, with the address before a title, if that is known.
@@ -76,7 +77,7 @@ func (t title) prefix() string {
 func (t title) isTalk() bool { return t.namespace%2 == 1 }
 
 // languageCode matches codes such as "fr" and "zh-min-nan". "API" is none, although ISO 639 has it.
-var languageCode = regexp.MustCompile(`^([A-Za-z]{2}|[A-Za-z][a-z]{2})(?:-[a-z]+)*$`)
+var languageCode = lazyregexp.New(`^([A-Za-z]{2}|[A-Za-z][a-z]{2})(?:-[a-z]+)*$`)
 
 func isLanguage(prefix string) bool {
 	switch strings.ToLower(prefix) {
@@ -91,7 +92,7 @@ func isLanguage(prefix string) bool {
 	return err == nil
 }
 
-var familyHost = regexp.MustCompile(
+var familyHost = lazyregexp.New(
 	`^https?://[a-z-]+\.((?:wiktionary|wiki(?:pedia|books|news|quote|source|versity|voyage))\.org)/`)
 
 // familyOf returns the domain that the languages of a site share, or "".

@@ -4,19 +4,19 @@ import (
 	"cmp"
 	"html"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-var externalTarget = regexp.MustCompile(`(?i)^\s*(?:[a-z]+://|mailto:)`)
+var externalTarget = lazyregexp.New(`(?i)^\s*(?:[a-z]+://|mailto:)`)
 
 // bracketedURL matches an external link, with its address and its label as groups.
-var bracketedURL = regexp.MustCompile(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|//|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
+var bracketedURL = lazyregexp.New(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|//|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
 
 // bareURL matches an address in prose, which ends at a token or at the marks of a format.
 const bareURL = `\b(?:[a-z]+://|mailto:)(?:'?[^\s\pZ\pC\[\]<>"'])+`
@@ -58,8 +58,8 @@ func (c *conversion) externalLink(source string) string {
 
 var (
 	// myLanguage matches the prefix of a link to a page or to its translation.
-	myLanguage = regexp.MustCompile(`(?i)^:?Special:\s*MyLanguage/`)
-	titleStart = regexp.MustCompile(`^[#:/]?\pL[^$]*[^:]$|^\pL$`)
+	myLanguage = lazyregexp.New(`(?i)^:?Special:\s*MyLanguage/`)
+	titleStart = lazyregexp.New(`^[#:/]?\pL[^$]*[^:]$|^\pL$`)
 )
 
 // internalLink replaces what stands between [[ and ]].
@@ -161,10 +161,10 @@ func (c *conversion) fileName(t title) string {
 
 // The options of a picture, in the languages with the most wikis.
 var (
-	sizeOption  = regexp.MustCompile(`^(\d*)(?:x\d+)?\s*(?:px|пкс)$`)
-	frameOption = regexp.MustCompile(`^(?:thumb|thumbnail|frame|framed|mini|miniatur|gerahmt|vignette|cadre|miniatura|` +
+	sizeOption  = lazyregexp.New(`^(\d*)(?:x\d+)?\s*(?:px|пкс)$`)
+	frameOption = lazyregexp.New(`^(?:thumb|thumbnail|frame|framed|mini|miniatur|gerahmt|vignette|cadre|miniatura|` +
 		`miniaturadeimagen|miniaturadaimagem|мини|миниатюра|缩略图|縮圖|サムネイル)$`)
-	layoutOption = regexp.MustCompile(`^(?:|left|right|center|centre|none|border|frameless|upright|baseline|middle|sub|super|` +
+	layoutOption = lazyregexp.New(`^(?:|left|right|center|centre|none|border|frameless|upright|baseline|middle|sub|super|` +
 		`top|text-top|bottom|text-bottom|links|rechts|zentriert|ohne|rahmenlos|rand|hochkant|gauche|droite|centré|redresse|` +
 		`izquierda|derecha|centro|sinistra|destra|esquerda|direita|слева|справа|центр|左|右|居中|` +
 		`(?:upright|hochkant|redresse|page|class|lang|verweis|lien)\s*=.*)$`)

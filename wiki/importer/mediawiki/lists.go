@@ -1,9 +1,9 @@
 package mediawiki
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -34,7 +34,7 @@ func (c *conversion) list(lines []string) (token string, n int) {
 }
 
 // colonOrCover matches a colon, and the markup within which one ends no term.
-var colonOrCover = regexp.MustCompile(`<[^<>]*>|\w+://\S+|''+[^']*''+|:`)
+var colonOrCover = lazyregexp.New(`<[^<>]*>|\w+://\S+|''+[^']*''+|:`)
 
 func cutTerm(text string) (term, meaning string) {
 	for _, found := range colonOrCover.FindAllStringIndex(text, -1) {

@@ -1,13 +1,14 @@
 package mediawiki
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // quotes matches apostrophes that format: two for slanted text, three for bold, and five for both.
-var quotes = regexp.MustCompile(`''+`)
+var quotes = lazyregexp.New(`''+`)
 
 // quoteRun is a run of apostrophes, and the text since the previous one.
 type quoteRun struct {
@@ -82,7 +83,7 @@ func quoteRuns(line string) (runs []quoteRun, rest string) {
 }
 
 // beforeApostrophe matches the text that one follows, the most likely first: a single letter, a word, anything.
-var beforeApostrophe = []*regexp.Regexp{regexp.MustCompile(` \S$`), regexp.MustCompile(`\S$`), regexp.MustCompile(``)}
+var beforeApostrophe = []*lazyregexp.Regexp{lazyregexp.New(` \S$`), lazyregexp.New(`\S$`), lazyregexp.New(``)}
 
 func splitApostrophe(runs []quoteRun) {
 	for _, before := range beforeApostrophe {

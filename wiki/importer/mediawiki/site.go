@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"io/fs"
 	"net/url"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
@@ -148,7 +148,7 @@ func (s *Site) parts(t title) []string {
 }
 
 // redirectLine matches the beginning of a redirect, whose first word depends on the language.
-var redirectLine = regexp.MustCompile(`^\s*[#＃]([\pL\pM_]+)\s*:?\s*\[\[([^\[\]|\n]+)(?:\|[^\[\]\n]*)?\]\]`)
+var redirectLine = lazyregexp.New(`^\s*[#＃]([\pL\pM_]+)\s*:?\s*\[\[([^\[\]|\n]+)(?:\|[^\[\]\n]*)?\]\]`)
 
 // languages names the code in pages that are not wikitext, by content model.
 var languages = map[string]string{

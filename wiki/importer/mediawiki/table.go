@@ -1,10 +1,10 @@
 package mediawiki
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -27,8 +27,8 @@ type tableParts struct {
 }
 
 var (
-	cellSeparator   = regexp.MustCompile(`\|\|`)
-	headerSeparator = regexp.MustCompile(`\|\||!!`)
+	cellSeparator   = lazyregexp.New(`\|\|`)
+	headerSeparator = lazyregexp.New(`\|\||!!`)
 )
 
 // table returns the token of the table at the beginning of lines, and how many it takes.
@@ -138,7 +138,7 @@ func styled(attributes, blocks string) string {
 	return blocks
 }
 
-var backgroundColor = regexp.MustCompile(`(?i)\b(?:bgcolor\s*=\s*["']?|background(?:-color)?\s*:)\s*(#?\w{1,30}(?:\([\d\s,.]{0,30}\))?)`)
+var backgroundColor = lazyregexp.New(`(?i)\b(?:bgcolor\s*=\s*["']?|background(?:-color)?\s*:)\s*(#?\w{1,30}(?:\([\d\s,.]{0,30}\))?)`)
 
 // background returns CSS for the color that attributes give a cell, so that its loss is counted.
 func background(attributes string) string {

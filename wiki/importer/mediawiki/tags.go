@@ -1,13 +1,13 @@
 package mediawiki
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
-var tagStart = regexp.MustCompile(`(?i:<!--|<(` + literalTags + `|` + wikitextTags + `)(?:\s[^<>]*)?/?>)`)
+var tagStart = lazyregexp.New(`(?i:<!--|<(` + literalTags + `|` + wikitextTags + `)(?:\s[^<>]*)?/?>)`)
 
 // tag is an element of an extension, or a comment, which has no name.
 type tag struct{ name, start, content, end string }
@@ -32,8 +32,8 @@ func readTag(s *draft.Scanner, start string) (t tag, closed bool) {
 
 var (
 	// hidingStart matches the tags that hide text, and those within which they do not.
-	hidingStart = regexp.MustCompile(`(?i)\n *<!--|<!--|</?(?:noinclude|includeonly)\s*/?>|<(?:` + literalTags + `)(?:\s[^<>]*)?/?>`)
-	onlyInclude = regexp.MustCompile(`(?s)<onlyinclude>(.*?)</onlyinclude>`)
+	hidingStart = lazyregexp.New(`(?i)\n *<!--|<!--|</?(?:noinclude|includeonly)\s*/?>|<(?:` + literalTags + `)(?:\s[^<>]*)?/?>`)
+	onlyInclude = lazyregexp.New(`(?s)<onlyinclude>(.*?)</onlyinclude>`)
 )
 
 // withoutHidden removes comments, and counts them. Of a text that another page includes, it also removes what is

@@ -5,11 +5,11 @@ import (
 	"html"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
@@ -33,12 +33,12 @@ type template struct {
 
 var (
 	// moduleCall matches the call of a module of Lua, and bareModuleCall a text that says nothing else.
-	moduleCall      = regexp.MustCompile(`(?i)` + callStart + `#invoke:`)
-	bareModuleCall  = regexp.MustCompile(`^\s*` + moduleCall.String() + `[^\x{FDE0}-\x{FDE3}]*` + callBar + `[^\x{FDE0}-\x{FDE3}]*` + callEnd + `\s*$`)
-	inclusionMarkup = regexp.MustCompile(`(?i)<(?:noinclude|includeonly|onlyinclude)>|\{\{\{`)
-	modifier        = regexp.MustCompile(`(?i)^\s*(?:(?:safe)?subst:|msg:|raw:)?\s*`)
-	blockStart      = regexp.MustCompile(`^(?:\{\||[:;#*])`)
-	templateName    = regexp.MustCompile(`^(?:#\pL+:|\p{Lu}[^\n{}\[\]<>=]*$|[^\n{}\[\]<>=,]+$)`)
+	moduleCall      = lazyregexp.New(`(?i)` + callStart + `#invoke:`)
+	bareModuleCall  = lazyregexp.New(`^\s*` + moduleCall.String() + `[^\x{FDE0}-\x{FDE3}]*` + callBar + `[^\x{FDE0}-\x{FDE3}]*` + callEnd + `\s*$`)
+	inclusionMarkup = lazyregexp.New(`(?i)<(?:noinclude|includeonly|onlyinclude)>|\{\{\{`)
+	modifier        = lazyregexp.New(`(?i)^\s*(?:(?:safe)?subst:|msg:|raw:)?\s*`)
+	blockStart      = lazyregexp.New(`^(?:\{\||[:;#*])`)
+	templateName    = lazyregexp.New(`^(?:#\pL+:|\p{Lu}[^\n{}\[\]<>=]*$|[^\n{}\[\]<>=,]+$)`)
 )
 
 // template returns the current revision of a page, which MediaWiki uses for old revisions of its callers, too.

@@ -2,9 +2,9 @@ package mediawiki
 
 import (
 	"html"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 )
 
@@ -16,10 +16,10 @@ const unknownTag = "erwik-unknown"
 const maxLookBack = 256
 
 var (
-	anyTag = regexp.MustCompile(`<!--|(?i:<(?:` + literalTags + `)\s[^<>]*>)|` + draft.AnyTag)
+	anyTag = lazyregexp.New(`<!--|(?i:<(?:` + literalTags + `)\s[^<>]*>)|` + draft.AnyTag)
 	// codeName matches the tags within which others are text.
-	codeName  = regexp.MustCompile(`^(?:` + literalTags + `|code|tt)$`)
-	knownName = regexp.MustCompile(`^(?:` + blockElements + `|` + inlineElements + `|` + wikitextTags +
+	codeName  = lazyregexp.New(`^(?:` + literalTags + `|code|tt)$`)
+	knownName = lazyregexp.New(`^(?:` + blockElements + `|` + inlineElements + `|` + wikitextTags +
 		`|includeonly|noinclude|onlyinclude|translate|tvar|tfoot)$`)
 )
 

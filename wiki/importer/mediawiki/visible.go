@@ -2,9 +2,9 @@ package mediawiki
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 )
@@ -13,13 +13,13 @@ import (
 
 var (
 	// callFrame matches what no reader sees of a call that stays: its name, and those of its arguments.
-	callFrame   = regexp.MustCompile(callStart + `[^\x{FDE0}-\x{FDE3}]*|` + callBar + `(?:[^\x{FDE0}-\x{FDE3}]*` + callEquals + `)?`)
-	innerLink   = regexp.MustCompile(`\[\[([^\[\]|\n<>{}]+)(?:\|((?:[^\[\]]|\[[^\[\]]*\])*))?\]\]`)
-	tableLine   = regexp.MustCompile(`(?m)^[ \t:]*(?:\{\||\|-).*|(?:^[ \t]*[|!]|\|\||!!)[^|\n!=]*=[^|\n]*`)
-	anyBlockTag = regexp.MustCompile(`(?i)</?(?:br|` + blockElements + `)(?:\s[^<>]*)?/?>`)
-	genitive    = regexp.MustCompile(`([^']''[^'\n]+)'''s\b`) // of slanted words
-	texComment  = regexp.MustCompile(`%.*\n`)
-	galleryLine = regexp.MustCompile(`.*\S.*`)
+	callFrame   = lazyregexp.New(callStart + `[^\x{FDE0}-\x{FDE3}]*|` + callBar + `(?:[^\x{FDE0}-\x{FDE3}]*` + callEquals + `)?`)
+	innerLink   = lazyregexp.New(`\[\[([^\[\]|\n<>{}]+)(?:\|((?:[^\[\]]|\[[^\[\]]*\])*))?\]\]`)
+	tableLine   = lazyregexp.New(`(?m)^[ \t:]*(?:\{\||\|-).*|(?:^[ \t]*[|!]|\|\||!!)[^|\n!=]*=[^|\n]*`)
+	anyBlockTag = lazyregexp.New(`(?i)</?(?:br|` + blockElements + `)(?:\s[^<>]*)?/?>`)
+	genitive    = lazyregexp.New(`([^']''[^'\n]+)'''s\b`) // of slanted words
+	texComment  = lazyregexp.New(`%.*\n`)
+	galleryLine = lazyregexp.New(`.*\S.*`)
 )
 
 // Visible implements [oldwiki.Markup].
@@ -46,7 +46,7 @@ func (s *Site) Visible(p *oldwiki.Page, text string) (string, error) {
 		return ""
 	})
 	text = anyBlockTag.ReplaceAllString(text, " ")
-	for _, markup := range []*regexp.Regexp{inlineTag, meaningless} {
+	for _, markup := range []*lazyregexp.Regexp{inlineTag, meaningless} {
 		text = markup.ReplaceAllString(text, "")
 	}
 	return draft.Unescape(withoutAttributes(text)), err

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"html"
 	"maps"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/draft"
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -86,8 +86,8 @@ func (c *conversion) links(text string) string {
 }
 
 var (
-	attribute = regexp.MustCompile(`([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'/>]+))`)
-	nowikiTag = regexp.MustCompile(`(?i)</?nowiki\s*/?>`)
+	attribute = lazyregexp.New(`([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'/>]+))`)
+	nowikiTag = lazyregexp.New(`(?i)</?nowiki\s*/?>`)
 )
 
 // valueOf returns the value of an attribute, or "".
@@ -186,10 +186,10 @@ func (c *conversion) gallery(title, content string) string {
 // marks enclose a template or a link.
 type marks struct {
 	open, close string
-	pattern     *regexp.Regexp // matches runs of either
+	pattern     *lazyregexp.Regexp // matches runs of either
 }
 
-var linkMarks = marks{"[[", "]]", regexp.MustCompile(`\[\[+|\]\]`)}
+var linkMarks = marks{"[[", "]]", lazyregexp.New(`\[\[+|\]\]`)}
 
 // pairs replaces what stands between marks, the innermost first. Marks without a partner stay.
 func (c *conversion) pairs(text string, m marks, replace func(inside string, fillsLines bool) string) string {

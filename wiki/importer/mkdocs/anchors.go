@@ -2,12 +2,12 @@ package mkdocs
 
 import (
 	"context"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -17,11 +17,11 @@ import (
 
 var (
 	// linkedAnchor matches an address without a scheme in a link, a definition or HTML. The group is its fragment.
-	linkedAnchor = regexp.MustCompile(`(?:\]\(|\]:|href=["'])[^#:()"'\n]*#([\w-]+)`)
-	notInAnchor  = regexp.MustCompile(`[^\w\s-]`)
-	separators   = regexp.MustCompile(`[-\s]+`)
+	linkedAnchor = lazyregexp.New(`(?:\]\(|\]:|href=["'])[^#:()"'\n]*#([\w-]+)`)
+	notInAnchor  = lazyregexp.New(`[^\w\s-]`)
+	separators   = lazyregexp.New(`[-\s]+`)
 	// hasAnchor matches the end of a heading whose author has chosen its anchor, or given it other attributes.
-	hasAnchor = regexp.MustCompile(`\{[: ]*([#.]|[\w-]+=)[^{}]*\}$`)
+	hasAnchor = lazyregexp.New(`\{[: ]*([#.]|[\w-]+=)[^{}]*\}$`)
 )
 
 // IsSite reports whether the source has the settings of MkDocs.

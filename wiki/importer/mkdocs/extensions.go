@@ -1,10 +1,10 @@
 package mkdocs
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
 
@@ -14,8 +14,8 @@ var needNoWarning = strings.Fields(`admonition attr_list codehilite def_list fen
 	pymdownx.superfences pymdownx.tabbed pymdownx.tasklist glightbox minify offline optimize privacy search social`)
 
 var (
-	snippetLine = regexp.MustCompile(`(?m)^[ \t>]*-+8<-+(\s|$)`)
-	blockStart  = regexp.MustCompile(`(?m)^[ \t>]*/{3,} *[\w-]+ *(\||\r?$)`)
+	snippetLine = lazyregexp.New(`(?m)^[ \t>]*-+8<-+(\s|$)`)
+	blockStart  = lazyregexp.New(`(?m)^[ \t>]*/{3,} *[\w-]+ *(\||\r?$)`)
 )
 
 // warnOfExtensions names the extensions and plugins in the settings at file whose effects the wiki lacks.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"html"
 	"path"
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
@@ -61,10 +61,10 @@ func (s Site) countLabel(ctx context.Context, p inventory.Item, text string) err
 }
 
 var (
-	frame        = regexp.MustCompile(`(?m)^<iframe\s[^<>]*>\s*</iframe>`)
-	frameAddress = regexp.MustCompile(`\ssrc=["'](https?://[^"'\s]+)`)
-	frameTitle   = regexp.MustCompile(`\stitle="([^"\n]+)"`)
-	definition   = regexp.MustCompile(`(?m)^:( +\S)`)
+	frame        = lazyregexp.New(`(?m)^<iframe\s[^<>]*>\s*</iframe>`)
+	frameAddress = lazyregexp.New(`\ssrc=["'](https?://[^"'\s]+)`)
+	frameTitle   = lazyregexp.New(`\stitle="([^"\n]+)"`)
+	definition   = lazyregexp.New(`(?m)^:( +\S)`)
 )
 
 // convertPassage makes a link of each frame, and an item of each definition, whose later lines are indented alike.

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 )
 
@@ -19,7 +19,7 @@ import (
 const maxInherited = 10
 
 // mayHoldBack matches the settings that can keep a page unpublished.
-var mayHoldBack = regexp.MustCompile(`draft_docs|exclude_docs|blog|INHERIT`)
+var mayHoldBack = lazyregexp.New(`draft_docs|exclude_docs|blog|INHERIT`)
 
 // Unpublished knows the files that "mkdocs build" leaves out.
 type Unpublished struct {

@@ -3,12 +3,12 @@ package notion
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -29,10 +29,10 @@ type field struct {
 
 var (
 	// wholeDay matches Notion's formats of a date without a time or an end.
-	wholeDay = regexp.MustCompile(`^(\pL+\.? \d\d?, \d{4}|\d\d?(\.| de)? \pL+(\.| de)? \d{4}|\d{4}/\d\d/\d\d|\d\d?/\d\d?/\d{4}|` +
+	wholeDay = lazyregexp.New(`^(\pL+\.? \d\d?, \d{4}|\d\d?(\.| de)? \pL+(\.| de)? \d{4}|\d{4}/\d\d/\d\d|\d\d?/\d\d?/\d{4}|` +
 		`\d{4}年\d\d?月\d\d?日)$`)
 	// plainScalar matches what YAML reads as it is written, except for "null".
-	plainScalar = regexp.MustCompile(`^[\pL\pN]([\pL\pM\pN ._/%()+-]*[\pL\pM\pN._%)+])?$`)
+	plainScalar = lazyregexp.New(`^[\pL\pN]([\pL\pM\pN ._/%()+-]*[\pL\pM\pN._%)+])?$`)
 )
 
 // isoIfDate writes a date as ISO 8601 does, if that says no more and no less.
@@ -114,7 +114,7 @@ func scalarOf(value string) string {
 }
 
 // anyID matches the ID at the end of an address of a page.
-var anyID = regexp.MustCompile(`([0-9a-f]{32})(?:(?:_all)?\.(?:md|csv|html))?(?:[?#].*)?$`)
+var anyID = lazyregexp.New(`([0-9a-f]{32})(?:(?:_all)?\.(?:md|csv|html))?(?:[?#].*)?$`)
 
 // pageAt returns the page of the export to which an address leads, or nil.
 func (n *Export) pageAt(address string) *exportPage {

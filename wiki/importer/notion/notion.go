@@ -8,7 +8,6 @@ package notion
 import (
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,6 +15,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/importer/report"
@@ -26,8 +26,8 @@ import (
 // lies below it is in the folder "Title ID", or in newer exports "Title", or "Title abcd-wxyz" with the ends of the ID.
 
 var (
-	notionFile = regexp.MustCompile(`^(?:(.*) )?([0-9a-f]{32})(_all)?\.(md|html|csv)$`)
-	notionID   = regexp.MustCompile(` [0-9a-f]{32}\b| [0-9a-f]{32}_all\b`)
+	notionFile = lazyregexp.New(`^(?:(.*) )?([0-9a-f]{32})(_all)?\.(md|html|csv)$`)
+	notionID   = lazyregexp.New(` [0-9a-f]{32}\b| [0-9a-f]{32}_all\b`)
 )
 
 // exportPage is a page or a database of an export.

@@ -1,10 +1,11 @@
 package notion
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // This file reads the rows of a database from its CSV file, and from their pages in Markdown.
@@ -51,10 +52,10 @@ func isMultiSelect(rows [][]string, column int) bool {
 }
 
 var (
-	dayAndYear   = regexp.MustCompile(`\d, \d{4}\b`)
-	markdownLink = regexp.MustCompile(`!?\[([^\[\]\n]*)\]\(((?:[^\s()]|\([^\s()]*\))+)\)`)
+	dayAndYear   = lazyregexp.New(`\d, \d{4}\b`)
+	markdownLink = lazyregexp.New(`!?\[([^\[\]\n]*)\]\(((?:[^\s()]|\([^\s()]*\))+)\)`)
 	// otherColumn matches the line of a property that a view has hidden.
-	otherColumn = regexp.MustCompile(`^([^:\s][^:]{0,59}): `)
+	otherColumn = lazyregexp.New(`^([^:\s][^:]{0,59}): `)
 )
 
 // cell is the text of a row in one column.

@@ -1,9 +1,9 @@
 package notion
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 )
 
@@ -13,9 +13,9 @@ const lostStars = "four stars before a word, which is how Notion writes a bold s
 
 var (
 	// linkWithStars has the groups: stars before a link, its words, its address, and stars behind it.
-	linkWithStars = regexp.MustCompile(`(\**)\[([^\[\]]+)\](\((?:[^\s()]|\([^\s()]*\))*\))(\**)`)
+	linkWithStars = lazyregexp.New(`(\**)\[([^\[\]]+)\](\((?:[^\s()]|\([^\s()]*\))*\))(\**)`)
 	// boldSpace matches " ****word", up to the next stars.
-	boldSpace = regexp.MustCompile(` \*{4}[^*\s](?:[^*]*[^*\s])?\**`)
+	boldSpace = lazyregexp.New(` \*{4}[^*\s](?:[^*]*[^*\s])?\**`)
 )
 
 // mendStars returns text, the page of file, without the stars that readers would see. An author may have typed what

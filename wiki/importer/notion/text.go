@@ -2,12 +2,12 @@ package notion
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/page"
@@ -16,14 +16,14 @@ import (
 var (
 	// notionLink matches the address of a link to a page: its file, whose brackets need not be paired, or its
 	// address on the server.
-	notionLink = regexp.MustCompile(`\]\((?:https://(?:www\.|app\.)?notion\.(?:so|com)/|https://[\w-]+\.notion\.site/)?` +
+	notionLink = lazyregexp.New(`\]\((?:https://(?:www\.|app\.)?notion\.(?:so|com)/|https://[\w-]+\.notion\.site/)?` +
 		`[^\s\[\]:]*?([0-9a-f]{32})(?:(?:_all)?\.(?:md|csv|html))?(?:[?#][^\s()]*)?\)`)
 	// notionRelation matches how a property names another page: "Title (address)".
-	notionRelation = regexp.MustCompile(`([^,\s][^\n]*?) \((\S*?([0-9a-f]{32})(?:\.md|\.csv|\.html|\?pvs=\d+)?)\)(, |$)`)
+	notionRelation = lazyregexp.New(`([^,\s][^\n]*?) \((\S*?([0-9a-f]{32})(?:\.md|\.csv|\.html|\?pvs=\d+)?)\)(, |$)`)
 	// unshown matches what Notion does not show: the tags of callouts, and the addresses of relations.
-	unshown     = regexp.MustCompile(`<aside>\s*(<img[^>]*>)?|</aside>| \(\S*[0-9a-f]{32}\S*\)`)
-	calloutIcon = regexp.MustCompile(`^(?:<img src="[^"]*"[^>]*>|([\p{So}\p{Sk}ℹ‼⁉\x{FE0F}\x{200D}]+))[ \t]*`)
-	bareAddress = regexp.MustCompile(`^https?://[^\s<>|]+$`)
+	unshown     = lazyregexp.New(`<aside>\s*(<img[^>]*>)?|</aside>| \(\S*[0-9a-f]{32}\S*\)`)
+	calloutIcon = lazyregexp.New(`^(?:<img src="[^"]*"[^>]*>|([\p{So}\p{Sk}ℹ‼⁉\x{FE0F}\x{200D}]+))[ \t]*`)
+	bareAddress = lazyregexp.New(`^https?://[^\s<>|]+$`)
 )
 
 // ReadPage returns a Markdown page or a database of the export as the wiki gets it.

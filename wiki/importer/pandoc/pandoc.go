@@ -14,10 +14,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 const (
@@ -72,7 +73,7 @@ func Find(ctx context.Context) (*Program, error) {
 // Close removes the program's folder, once its sessions are closed.
 func (p *Program) Close() error { return os.RemoveAll(p.dir) }
 
-var versionLine = regexp.MustCompile(`^\S+ ((\d+)\.(\d+)\S*)`)
+var versionLine = lazyregexp.New(`^\S+ ((\d+)\.(\d+)\S*)`)
 
 func (p *Program) checkVersion(ctx context.Context) error {
 	output, err := p.run(ctx, nil, "--version")

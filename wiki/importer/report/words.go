@@ -2,7 +2,6 @@ package report
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,6 +9,8 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // word is a word as it was written, and the form in which it is compared.
@@ -54,7 +55,7 @@ var withinWord = []atom.Atom{
 }
 
 // apartClass matches the classes of such elements that are never part of a word.
-var apartClass = regexp.MustCompile(`\b(math|formula|footnote-ref)\b`)
+var apartClass = lazyregexp.New(`\b(math|formula|footnote-ref)\b`)
 
 // textOf returns the text of a rendered page. The descriptions of its pictures come last.
 func textOf(page []byte) string {

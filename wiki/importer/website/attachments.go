@@ -5,21 +5,21 @@ import (
 	"cmp"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
 
 // ofPage matches an attachment of Confluence or its preview. The group is the id of the page that has it.
-var ofPage = regexp.MustCompile(`(?:^|/)attachments/(?:thumbnails/)?(\d+)/[^/]+$`)
+var ofPage = lazyregexp.New(`(?:^|/)attachments/(?:thumbnails/)?(\d+)/[^/]+$`)
 
 // preview matches the small picture that Confluence makes of an attachment.
-var preview = regexp.MustCompile(`(?:^|/)attachments/thumbnails/\d+/[^/]+$`)
+var preview = lazyregexp.New(`(?:^|/)attachments/thumbnails/\d+/[^/]+$`)
 
 // findOriginals notes where each attachment of Confluence would have its preview: attachments/thumbnails/PAGE/NUMBER.
 func (w *Site) findOriginals() {

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/page"
@@ -15,18 +15,18 @@ import (
 
 var (
 	// Confluence and Notion end the name of an exported file with the id of its page.
-	fileID = regexp.MustCompile(`(?:^|[/_ ])(\d+|[0-9a-f]{32})\.html$`)
+	fileID = lazyregexp.New(`(?:^|[/_ ])(\d+|[0-9a-f]{32})\.html$`)
 	// These match the addresses that pages had on the server.
-	addressID    = regexp.MustCompile(`/spaces/[^/]+/pages/(?:edit-v2/)?(\d+)(?:/|$)|[/-]([0-9a-f]{32})$`)
-	addressTitle = regexp.MustCompile(`/display/([^/]+)/(.+)$`)
+	addressID    = lazyregexp.New(`/spaces/[^/]+/pages/(?:edit-v2/)?(\d+)(?:/|$)|[/-]([0-9a-f]{32})$`)
+	addressTitle = lazyregexp.New(`/display/([^/]+)/(.+)$`)
 	// attached matches the attachments of a Confluence page, whatever their type.
-	attached = regexp.MustCompile(`(?:^|/)attachments/\d+/\d+\.\w+$`)
+	attached = lazyregexp.New(`(?:^|/)attachments/\d+/\d+\.\w+$`)
 	// homeIcon matches the picture that follows the home page in the index of a space.
-	homeIcon = regexp.MustCompile(`/home_page_\d+\.\w+$`)
+	homeIcon = lazyregexp.New(`/home_page_\d+\.\w+$`)
 	// pageTypeIcon matches all such pictures, which converted pages do not show.
-	pageTypeIcon = regexp.MustCompile(`^images/icons/contenttypes/`)
+	pageTypeIcon = lazyregexp.New(`^images/icons/contenttypes/`)
 	// spaceTitle matches the title of an export's index: the key and the name of the space.
-	spaceTitle = regexp.MustCompile(`^(\S+) \(.*\)$`)
+	spaceTitle = lazyregexp.New(`^(\S+) \(.*\)$`)
 )
 
 // fileOnServer returns the exported file that had an address on its server, or "".

@@ -1,11 +1,12 @@
 package mergecheck
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
-var bracketed = regexp.MustCompile(`\[(\^?)([^\[\]\n]+)\]`)
+var bracketed = lazyregexp.New(`\[(\^?)([^\[\]\n]+)\]`)
 
 // usesOf counts how often each label stands in a text outside of code, its definition included.
 func usesOf(text string) map[name]int {

@@ -2,11 +2,11 @@ package mergecheck
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // name is something that a page may define once.
@@ -32,11 +32,11 @@ type definition struct {
 }
 
 var (
-	labelDefinition    = regexp.MustCompile(`^ {0,3}\[(\^?)([^\[\]]{1,200})\]:(.*)`)
-	linkTarget         = regexp.MustCompile(`^\s*(<[^>]*>|\S+)?(\s+["'(].*)?\s*$`)
-	propertyDefinition = regexp.MustCompile(`^("[^"]*"|'[^']*'|[^\s:=#'"\[{-][^:=]*?)\s*(:(\s|$)|=)`)
+	labelDefinition    = lazyregexp.New(`^ {0,3}\[(\^?)([^\[\]]{1,200})\]:(.*)`)
+	linkTarget         = lazyregexp.New(`^\s*(<[^>]*>|\S+)?(\s+["'(].*)?\s*$`)
+	propertyDefinition = lazyregexp.New(`^("[^"]*"|'[^']*'|[^\s:=#'"\[{-][^:=]*?)\s*(:(\s|$)|=)`)
 	// pageProperty is a property as Logseq writes it, at the top of a page.
-	pageProperty = regexp.MustCompile(`^([\w-]+):: `)
+	pageProperty = lazyregexp.New(`^([\w-]+):: `)
 )
 
 // cutFrontMatter splits a text into its front matter, with the fences, and the rest.

@@ -2,11 +2,12 @@ package mergecheck
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // sentence is a sentence of a line, or what stands there in its place.
@@ -21,9 +22,9 @@ type sentence struct {
 }
 
 // itemStart has one anchor for all alternatives. With one for each, regexp would try every position of a line.
-var itemStart = regexp.MustCompile(`^([\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|\t| {4})`)
+var itemStart = lazyregexp.New(`^([\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|\t| {4})`)
 
-var lineStamp = regexp.MustCompile(`^[^\pL\d]*\d+[-/.:]\d+[-/.:\d T]*`)
+var lineStamp = lazyregexp.New(`^[^\pL\d]*\d+[-/.:]\d+[-/.:\d T]*`)
 
 func sentencesOf(text string) []sentence {
 	lines := linesOf(text)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,15 +12,16 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 var (
 	// templateField matches a field such as {{title}} or {{date:YYYY}}, and captures its name and its format.
-	templateField = regexp.MustCompile(`(?i)\{\{ *(title|date|time) *(?::([^{}\n]{1,100}))?\}\}`)
+	templateField = lazyregexp.New(`(?i)\{\{ *(title|date|time) *(?::([^{}\n]{1,100}))?\}\}`)
 	// fieldToken stands for a field while YAML is parsed.
-	fieldToken = regexp.MustCompile(`erwikField(\d+)x`)
+	fieldToken = lazyregexp.New(`erwikField(\d+)x`)
 	// dateToken matches the parts of a format of Moment.js, which Obsidian's templates use.
-	dateToken = regexp.MustCompile(`\[[^\]]*\]|YYYY|YY|GGGG|gggg|Q|M{1,4}|DDDD|Do|DD?|dddd?|WW?|ww?|HH?|hh?|mm?|ss?|A|a|ZZ?|X`)
+	dateToken = lazyregexp.New(`\[[^\]]*\]|YYYY|YY|GGGG|gggg|Q|M{1,4}|DDDD|Do|DD?|dddd?|WW?|ww?|HH?|hh?|mm?|ss?|A|a|ZZ?|X`)
 	// dateLayouts are the parts that package time knows.
 	dateLayouts = map[string]string{
 		"YYYY": "2006", "YY": "06", "MMMM": "January", "MMM": "Jan", "MM": "01", "M": "1", "DDDD": "002", "DD": "02", "D": "2",

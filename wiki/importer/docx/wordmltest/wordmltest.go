@@ -6,8 +6,9 @@ import (
 	"archive/zip"
 	"bytes"
 	"io"
-	"regexp"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/lazyregexp"
 )
 
 // Document has the content of the parts, in a short form of XML. Names without a prefix get that of Word, and
@@ -23,9 +24,9 @@ const namespaces = ` xmlns:w="` + schemas + `wordprocessingml/2006/main" xmlns:m
 	` xmlns:a="` + schemas + `drawingml/2006/main" xmlns:v="urn:schemas-microsoft-com:vml"`
 
 var (
-	run           = regexp.MustCompile(`\{([^{}]*)\}`)
-	bareTag       = regexp.MustCompile(`<(/?)(\w+)([ />])`)
-	bareAttribute = regexp.MustCompile(` (\w+)="`)
+	run           = lazyregexp.New(`\{([^{}]*)\}`)
+	bareTag       = lazyregexp.New(`<(/?)(\w+)([ />])`)
+	bareAttribute = lazyregexp.New(` (\w+)="`)
 )
 
 func part(root, content string) string {
