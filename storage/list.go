@@ -66,41 +66,6 @@ func (s *Store) appendShown(all []Revision, arrival uint64, entry []byte, revoke
 	return append(all, Revision{Commit: s.erased.shown(c), Arrival: arrival, Revoked: a.revoked}), nil
 }
 
-// Recent returns commits of pages and files that arrived before the given number, at
-// most limit. The newest arrival comes first. 0 starts at the newest. To continue, pass
-// the Arrival of the last one. It leaves out erased commits, whose names may be secret too.
-func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
-	if !s.db.beginCall() {
-		return nil, ErrClosed
-	}
-	defer s.db.endCall()
-	upper := []byte{keyArrival + 1}
-	if before != 0 {
-		upper = arrivalKey(nil, before)
-	}
-	it, err := newIterator(s.db, arrivalKey(nil, 0), upper)
-	if err != nil {
-		return nil, s.db.wrapError(err)
-	}
-	var all []Revision
-	for ok := it.Last(); ok && len(all) < limit && err == nil; ok = it.Prev() {
-		var a arrivalEntry
-		if a, err = parseArrival(it.Value()); err != nil || a.invalid || a.revoked || !format.ListedPath(a.path) || s.Erased().Has(a.hash) {
-			continue
-		}
-		p := location{arrival: binary.BigEndian.Uint64(it.Key()[1:]), path: a.path}
-		var c *Commit
-		if c, err = s.db.readEntry(p); err == nil {
-			c.Hash = a.hash
-			all = append(all, Revision{Commit: c, Arrival: p.arrival})
-		}
-	}
-	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
-		return nil, fmt.Errorf("read recent changes: %w", err)
-	}
-	return all, nil
-}
-
 // Paths returns paths that begin with prefix and come after the path after, with their
 // heads, at most limit. They are sorted by their bytes.
 func (s *Store) Paths(prefix, after string, limit int) ([]PathHeads, error) {

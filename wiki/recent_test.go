@@ -88,8 +88,8 @@ type counting struct {
 	read *int
 }
 
-func (s counting) Recent(before uint64, limit int) ([]storage.Revision, error) {
-	all, err := s.Store.Recent(before, limit)
+func (s counting) Changes(q storage.ChangeQuery) ([]storage.Revision, error) {
+	all, err := s.Store.Changes(q)
 	*s.read += len(all)
 	return all, err
 }
@@ -105,6 +105,36 @@ func TestRecentCost(t *testing.T) {
 	read = 0
 	if wantBody(t, w.get("/-/recent"), "After<", "added 4,000 pages", "Before<"); read > 500 {
 		t.Errorf("%d changes were read again", read)
+	}
+}
+
+// TestQuietFolder: the changes of a folder are listed however busy others are, and those are not read.
+func TestQuietFolder(t *testing.T) {
+	read := 0
+	w := newWorld(t, func(c *settings) { c.Store = counting{c.Store, &read} })
+	w.putBy("Bob", "Quiet/Plan", "x\n")
+	for _, folder := range []string{"A", "B", "C"} {
+		w.saveMany(folder, "Ann", "", 3500)
+	}
+	read = 0
+	wantBody(t, w.get("/-/recent.atom?in=Quiet"), "<title>Quiet/Plan</title>")
+	if read != 1 {
+		t.Errorf("got %d changes read, want 1", read)
+	}
+}
+
+// TestRenameOutOfAFolder: the list of a folder does not call a page deleted that was renamed.
+func TestRenameOutOfAFolder(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Shop/Moved", "x\n")
+	gone := w.put("Shop/Gone", "y\n")
+	w.rename("Shop/Moved", "Yard/Moved")
+	wantStatus(t, w.json("DELETE", v1+"pages/Shop/Gone?base="+gone, nil), 200)
+	feed := w.get("/-/recent.atom?in=Shop").Body.String()
+	for name, want := range map[string]int{"Shop/Moved": 1, "Shop/Gone": 2, "Yard/Moved": 0} {
+		if got := strings.Count(feed, "<title>"+name+"</title>"); got != want {
+			t.Errorf("%s: got %d entries, want %d", name, got, want)
+		}
 	}
 }
 

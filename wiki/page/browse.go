@@ -60,11 +60,22 @@ func (s *Service) History(name Name, before uint64, limit int) ([]storage.Revisi
 
 // Recent lists the newest revisions of all pages and files.
 func (s *Service) Recent(before uint64, limit int) ([]storage.Revision, error) {
-	revisions, err := s.store.Recent(before, bound(limit))
-	if err != nil {
-		return nil, fmt.Errorf("read recent changes: %w", err)
+	return s.RecentOf(storage.ChangeQuery{Before: before, Limit: limit})
+}
+
+// RecentOf lists the newest revisions that q selects.
+func (s *Service) RecentOf(q storage.ChangeQuery) ([]storage.Revision, error) {
+	q.Limit = bound(q.Limit)
+	return s.store.Changes(q)
+}
+
+// IsListedRename reports whether the commit h gives a page or file a new name, and [Service.Recent] lists it as that.
+func (s *Service) IsListedRename(h storage.Hash) (bool, error) {
+	r, err := s.store.Revision(h)
+	if errors.Is(err, storage.ErrNotFound) {
+		return false, nil
 	}
-	return revisions, nil
+	return err == nil && r.From != nil && !r.Erased && !r.Revoked, err
 }
 
 // bound limits the length of a list. It allows one entry more than MaxList, so that a

@@ -61,8 +61,11 @@ func (f presentNameFilter) History(path string, before uint64, limit int) ([]sto
 	})
 }
 
-func (f presentNameFilter) Recent(before uint64, limit int) ([]storage.Revision, error) {
-	return f.list(before, limit, f.Store.Recent)
+func (f presentNameFilter) Changes(q storage.ChangeQuery) ([]storage.Revision, error) {
+	return f.list(q.Before, q.Limit, func(before uint64, limit int) ([]storage.Revision, error) {
+		q.Before, q.Limit = before, limit
+		return f.Store.Changes(q)
+	})
 }
 
 // list calls read until it has limit visible revisions that arrived before a number, or there are no more.

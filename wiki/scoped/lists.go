@@ -2,7 +2,9 @@ package scoped
 
 import (
 	"slices"
+	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -55,13 +57,34 @@ func (s *Store) History(path string, before uint64, limit int) ([]storage.Revisi
 	return s.redactAll(s.whole.History(path, before, limit))
 }
 
-func (s *Store) Recent(before uint64, limit int) ([]storage.Revision, error) {
-	return s.redactAll(fill(limit, func(last *storage.Revision, limit int) ([]storage.Revision, error) {
-		if last != nil {
-			before = last.Arrival
+func (s *Store) Changes(q storage.ChangeQuery) ([]storage.Revision, error) {
+	if !s.by.Can(authz.ReadAll) {
+		q.Filters = append(slices.Clip(q.Filters), readablePaths{s})
+	}
+	return s.redactAll(s.whole.Changes(q))
+}
+
+// readablePaths implements [storage.PathFilter].
+type readablePaths struct{ store *Store }
+
+func (p readablePaths) Has(path string) bool { return !p.store.hides(path) }
+
+func (p readablePaths) MayHaveBelow(folder string) bool {
+	reads := p.store.by.Reads
+	if reads.Has(folder) {
+		return true
+	}
+	for border, isInside := range reads.Borders() {
+		if isInside && authz.Contains(folder, border) {
+			return true
 		}
-		return s.whole.Recent(before, limit)
-	}, func(r storage.Revision) bool { return s.hides(r.Path) }))
+	}
+	return false
+}
+
+// FirstArrivalSince has no filter: like LastArrival, it names no page.
+func (s *Store) FirstArrivalSince(since time.Time) (uint64, error) {
+	return s.whole.FirstArrivalSince(since)
 }
 
 func (s *Store) redactAll(all []storage.Revision, err error) ([]storage.Revision, error) {

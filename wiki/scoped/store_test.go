@@ -2,6 +2,8 @@ package scoped_test
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,5 +72,29 @@ func TestSaveNamesTheUser(t *testing.T) {
 	}
 	if _, err := part.Save(t.Context(), draft("Plan.md", ""), draft("HR/Plan.md", "")); err == nil {
 		t.Error("a closed page was saved")
+	}
+}
+
+// TestChangesBehindHiddenOnes: a reader gets the changes of an open folder in a closed one, however many others follow.
+func TestChangesBehindHiddenOnes(t *testing.T) {
+	whole, _ := outsider(t)
+	drafts := []storage.Draft{draft("HR/Open.md", ""), draft("HR/Open/Plan.md", ""), draft("HR/Open/Pay/Ann.md", ""), draft("HR/Opener/Plan.md", "")}
+	for i := range 3000 {
+		drafts = append(drafts, draft(fmt.Sprintf("Busy/%d.md", i), ""))
+	}
+	if _, err := whole.Save(t.Context(), drafts...); err != nil {
+		t.Fatal(err)
+	}
+	part := scoped.New(whole, authz.Principal{
+		Accounts: true, Grants: authz.Grants(0).If(true, authz.ReadSome),
+		Reads: authz.NewScope(map[string]bool{"": false, "HR/Open": true, "HR/Open/Pay": false}),
+	})
+	changes, err := part.Changes(storage.ChangeQuery{Limit: 10})
+	var got []string
+	for _, c := range changes {
+		got = append(got, c.Path)
+	}
+	if want := []string{"HR/Open/Plan.md", "HR/Open.md"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }

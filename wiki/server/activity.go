@@ -17,7 +17,7 @@ import (
 // maxActivity is how many of the last commits [Server.RecentEdits] covers.
 const maxActivity = 10_000
 
-// activityLog keeps the last changes in memory, from its first use on.
+// activityLog keeps the last changes in memory, from its first use or [Server.PrepareRecentEdits] on.
 type activityLog struct {
 	mu       sync.Mutex
 	changes  []api.Activity
@@ -40,6 +40,22 @@ func (s *Server) RecentEdits(wanted func(api.Activity) bool) ([]api.Activity, er
 			a.Author, a.User = w.Name, w.User
 			return wanted(a)
 		})
+	})
+}
+
+// PrepareRecentEdits reads the last changes in the background, once the catalog is loaded. So the first call of
+// [Server.RecentEdits] need not wait for them.
+func (s *Server) PrepareRecentEdits() {
+	s.Background(func() {
+		select {
+		case <-s.Catalog.Loaded():
+		case <-s.running.Done():
+			return
+		}
+		_, err := s.findActivity(func(api.Activity) bool { return false })
+		if err != nil && s.running.Err() == nil {
+			s.Log.Error("read the last changes", "err", err)
+		}
 	})
 }
 
@@ -66,6 +82,9 @@ func (s *Server) updateActivity(log *activityLog) error {
 		log.restart(first, last)
 	}
 	for log.position < last {
+		if err := s.running.Err(); err != nil {
+			return err
+		}
 		arrivals, next, err := s.Store.Arrivals(log.position, page.MaxList)
 		if err != nil {
 			return err
@@ -74,7 +93,7 @@ func (s *Server) updateActivity(log *activityLog) error {
 			log.restart(first, next) // it has hidden older commits, or shown them again
 			continue
 		}
-		revisions, err := s.revisionsOf(arrivals, log.position, next)
+		revisions, err := s.revisionsOf(log.position, next)
 		if err != nil {
 			return err
 		}
@@ -95,11 +114,11 @@ func (s *Server) updateActivity(log *activityLog) error {
 
 // OwnActivity returns some changes that this node has accepted after a position. At the end, next is after.
 func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64, err error) {
-	arrivals, next, err := s.Store.Arrivals(after, page.MaxList)
+	_, next, err = s.Store.Arrivals(after, page.MaxList)
 	if err != nil {
 		return nil, after, err
 	}
-	revisions, err := s.revisionsOf(arrivals, after, next)
+	revisions, err := s.revisionsOf(after, next)
 	for _, r := range revisions {
 		if r.Log.Node == s.Node && !editkind.IsHousekeeping(r.Commit) {
 			a := activityOf(r)
@@ -110,13 +129,12 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 	return slices.DeleteFunc(changes, func(a api.Activity) bool { return a.Quiet }), next, err
 }
 
-// revisionsOf returns the commits of pages and files among the arrivals after position, up to next, the oldest first.
-func (s *Server) revisionsOf(arrivals []storage.Arrival, position, next uint64) ([]storage.Revision, error) {
-	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
-	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
-	revisions, err := s.Store.Recent(next+1, len(arrivals))
+// revisionsOf returns the commits of pages and files after position, up to next, the oldest first. There must be at
+// most [page.MaxList].
+func (s *Server) revisionsOf(position, next uint64) ([]storage.Revision, error) {
+	revisions, err := s.Store.Changes(storage.ChangeQuery{From: position + 1, Before: next + 1, Limit: page.MaxList})
 	slices.Reverse(revisions)
-	return slices.DeleteFunc(revisions, func(r storage.Revision) bool { return r.Arrival <= position }), err
+	return revisions, err
 }
 
 func activityOf(r storage.Revision) api.Activity {

@@ -50,3 +50,30 @@ func TestActivityFollowsBans(t *testing.T) {
 	want("after the unban", 1)
 	want("at the next look", 1)
 }
+
+// TestPreparedActivity: a question while the last changes are being read gets each of them once.
+func TestPreparedActivity(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: "e1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	drafts := make([]storage.Draft, 1500)
+	for i := range drafts {
+		drafts[i] = storage.Draft{Kind: storage.KindPage, Path: fmt.Sprint(i, ".md"), Author: storage.Ident{Name: "ann"}}
+	}
+	if _, err := store.Save(t.Context(), drafts...); err != nil {
+		t.Fatal(err)
+	}
+	s, err := server.New(server.Config{Store: store})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	s.PrepareRecentEdits()
+	<-s.Catalog.Loaded()
+	all, err := s.RecentEdits(func(api.Activity) bool { return true })
+	if err != nil || len(all) != len(drafts) {
+		t.Errorf("got %d changes and %v, want %d", len(all), err, len(drafts))
+	}
+}

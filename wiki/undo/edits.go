@@ -26,12 +26,16 @@ type edit struct {
 	undone  bool           // it was taken back earlier
 }
 
-// editsOf returns the edits of a request, the newest first. It reads the whole history, because edits do not arrive
-// in the order of their times.
+// editsOf returns the edits of a request, the newest first. It reads all commits from the first that was saved in
+// the request's time.
 func editsOf(ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest) (edits []*edit, err error) {
+	first, err := store.FirstArrivalSince(request.Since)
+	if err != nil {
+		return nil, err
+	}
 	earlier := newEarlierUndos(store, request.By)
 	for before := uint64(0); len(edits) <= maxEdits; {
-		batch, err := pages.Recent(before, page.MaxList)
+		batch, err := pages.RecentOf(storage.ChangeQuery{Before: before, From: first, Limit: page.MaxList})
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
@@ -61,12 +65,13 @@ func isSentBy(c *storage.Commit, user string) bool {
 	return strings.EqualFold(scoped.SenderOf(c).Name, user)
 }
 
-// timeOf returns when an author has made a commit. What a user has imported or pushed can claim any time.
+// timeOf returns when an author has made a commit. What a user has imported or pushed can claim any time, and
+// nothing was made after it was saved.
 func timeOf(c *storage.Commit, author string) int64 {
 	if isSentBy(c, author) {
 		return c.Committer.Time
 	}
-	return c.Author.Time
+	return min(c.Author.Time, c.Committer.Time)
 }
 
 // isRename reports whether two commits are the rename of a page.

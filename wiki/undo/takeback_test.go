@@ -70,6 +70,39 @@ func TestCarriedEdit(t *testing.T) {
 	}
 }
 
+// countingStore counts the changes that are read.
+type countingStore struct {
+	page.WholeStore
+	read *int
+}
+
+func (s countingStore) Changes(q storage.ChangeQuery) ([]storage.Revision, error) {
+	all, err := s.WholeStore.Changes(q)
+	*s.read += len(all)
+	return all, err
+}
+
+// TestOlderCommitsAreNotRead: an undo reads what was saved in its time, and keeps the rest.
+func TestOlderCommitsAreNotRead(t *testing.T) {
+	now, read := time.Unix(1000, 0), 0
+	clock := func() time.Time { return now }
+	whole, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1", Clock: clock})
+	must(t, err)
+	defer whole.Close()
+	store := countingStore{whole, &read}
+	pages := page.NewService(page.Config{Store: store, Clock: clock})
+	play(t, pages, "ann put A x; bot put A x good; ann put B y")
+	now = now.Add(time.Hour)
+	play(t, pages, "bot put A x good spam")
+	_, err = undo.Run(t.Context(), store, pages, api.UndoRequest{By: "bot", Since: now}, func(_, _ page.Name) error { return nil })
+	must(t, err)
+	a, err := pages.Page(t.Context(), "A")
+	must(t, err)
+	if want := "x\n\ngood\n"; string(a.Text) != want || read != 1 {
+		t.Errorf("got %q after reading %d changes, want %q after 1", a.Text, read, want)
+	}
+}
+
 func TestRun(t *testing.T) {
 	mayMove := func(from, _ page.Name) error {
 		if from == "Closed" {

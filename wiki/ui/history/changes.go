@@ -18,7 +18,8 @@ const (
 
 // changeReader iterates over the changes that match a filter, newest first, for one request. A rename appears once: the
 // commit that deletes the old name is skipped, and so are automatic merges. The iterator stops after reading maxChanges
-// commits from the store, so that a filter with few matches cannot make a request scan the whole history.
+// commits from the store, so that an author with few changes cannot make a request read the whole history. Commits
+// outside the folder of the filter, and those that the reader may not see, are not read and do not count.
 type changeReader struct {
 	pages    *page.Service
 	runs     *lru.Cache[runKey, runSummary]
@@ -51,7 +52,7 @@ func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader 
 func (r *changeReader) peek() (*storage.Revision, error) {
 	for {
 		if len(r.batch) < renameWithin && !r.end && r.left > 0 {
-			more, err := r.pages.Recent(r.from, changesBatch)
+			more, err := r.pages.RecentOf(storage.ChangeQuery{Before: r.from, Limit: changesBatch, Filters: r.filter.paths()})
 			if err != nil {
 				return nil, err
 			}
@@ -63,20 +64,34 @@ func (r *changeReader) peek() (*storage.Revision, error) {
 		if len(r.batch) == 0 {
 			return nil, nil
 		}
-		if c := &r.batch[0]; r.filter.has(c) && !r.isOldName(c) && !editkind.IsHousekeeping(c.Commit) {
-			return c, nil
+		if c := &r.batch[0]; r.filter.hasAuthor(c.Commit) && !editkind.IsHousekeeping(c.Commit) {
+			isOldName, err := r.isOldName(c)
+			if err != nil {
+				return nil, err
+			}
+			if !isOldName {
+				return c, nil
+			}
 		}
 		r.take()
 	}
 }
 
 // isOldName reports whether c is the half of a rename that deletes the old name. Lists skip it, because the commit
-// under the new name already shows the rename. That commit was saved just before c, so isOldName looks for it only
-// among the next renameWithin buffered changes.
-func (r *changeReader) isOldName(c *storage.Revision) bool {
-	return c.Kind == storage.KindDelete && slices.ContainsFunc(r.batch[:min(len(r.batch), renameWithin)], func(o storage.Revision) bool {
-		return o.From != nil && o.Hash == c.Previous
-	})
+// under the new name already shows the rename. That commit was saved just before c, so it is among the next
+// renameWithin buffered changes, unless it lies outside the folder of the filter.
+func (r *changeReader) isOldName(c *storage.Revision) (bool, error) {
+	if c.Kind != storage.KindDelete {
+		return false, nil
+	}
+	next := r.batch[:min(len(r.batch), renameWithin)]
+	if at := slices.IndexFunc(next, func(o storage.Revision) bool { return o.Hash == c.Previous }); at >= 0 {
+		return next[at].From != nil, nil
+	}
+	if r.filter.folder == "" {
+		return false, nil
+	}
+	return r.pages.IsListedRename(c.Previous)
 }
 
 // take consumes and returns the first buffered change, and remembers its position for the cursor. The buffer must not

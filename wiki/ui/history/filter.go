@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/layout"
@@ -22,15 +23,31 @@ func filterOf(r *http.Request) changeFilter {
 	return changeFilter{strings.Trim(query.Get("in"), "/"), strings.TrimSpace(query.Get("author"))}
 }
 
-// has reports whether the change c matches both the author and the folder of f. The folder "Team" matches the page
-// "Team" and everything below it, but not "Teamwork".
-func (f changeFilter) has(c *storage.Revision) bool {
-	if f.author != "" && !f.isBy(c.Commit) {
-		return false
+// paths returns what limits the store's list of changes to the folder of f.
+func (f changeFilter) paths() []storage.PathFilter {
+	if f.folder == "" {
+		return nil
 	}
-	rest, found := strings.CutPrefix(server.ShownPath(c.Path), f.folder)
-	return f.folder == "" || found && (rest == "" || rest[0] == '/')
+	return []storage.PathFilter{folderPaths(f.folder)}
 }
+
+// folderPaths is a [storage.PathFilter]. The folder "Team" has the page "Team" and the pages below it, but not "Teamwork".
+type folderPaths string
+
+func (f folderPaths) Has(path string) bool { return isWithin(server.ShownPath(path), string(f)) }
+
+func (f folderPaths) MayHaveBelow(folder string) bool {
+	overlaps := func(shown string) bool { return isWithin(shown, string(f)) || isWithin(string(f), shown) }
+	return overlaps(folder) || overlaps(page.FilesFolder+folder)
+}
+
+func isWithin(name, folder string) bool {
+	rest, found := strings.CutPrefix(name, folder)
+	return found && (rest == "" || rest[0] == '/')
+}
+
+// hasAuthor reports whether f names no author, or that of the commit c.
+func (f changeFilter) hasAuthor(c *storage.Commit) bool { return f.author == "" || f.isBy(c) }
 
 // isBy reports whether the commit c matches the author of f, ignoring case. A commit by Ann that the user Bob has
 // imported or pushed matches "Ann", "Bob", and the byline with both names that lists link to.

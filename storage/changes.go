@@ -1,0 +1,133 @@
+package storage
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+// firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
+const firstSteps = 1000
+
+// ChangeQuery selects commits of pages and files.
+type ChangeQuery struct {
+	// Before is above the arrivals that are wanted. 0 starts at the newest. To continue, pass the Arrival of the last one.
+	Before uint64
+	// From is the lowest arrival that is wanted, or 0.
+	From  uint64
+	Limit int
+	// Filters must all accept the path of a commit.
+	Filters []PathFilter
+}
+
+// PathFilter selects paths.
+type PathFilter interface {
+	Has(path string) bool
+	// MayHaveBelow reports false only if Has does so for all paths below a folder.
+	MayHaveBelow(folder string) bool
+}
+
+func (q ChangeQuery) has(path string) bool {
+	for _, f := range q.Filters {
+		if !f.Has(path) {
+			return false
+		}
+	}
+	return format.ListedPath(path)
+}
+
+func (q ChangeQuery) mayHaveBelow(folder string) bool {
+	for _, f := range q.Filters {
+		if !f.MayHaveBelow(folder) {
+			return false
+		}
+	}
+	return format.ListedPath(folder + "/")
+}
+
+// Recent is [Store.Changes] for all paths.
+func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
+	return s.Changes(ChangeQuery{Before: before, Limit: limit})
+}
+
+// Changes returns the commits that q selects, the newest arrival first. It reads the entry of no other commit, since an
+// entry lies between texts, and is dear to unpack. It leaves out erased commits, whose names may be secret too.
+//
+// Two orders of keys lead to the answer. That of the arrivals is short if many commits are wanted, and that of the paths
+// if few paths are. They take turns with growing allowances, so a call costs a small multiple of the shorter way.
+//
+// The paths are ranked by their heads. So they can miss a commit that a repair has brought back after its children.
+// A query with From goes by the arrivals alone.
+func (s *Store) Changes(q ChangeQuery) ([]Revision, error) {
+	if !s.db.beginCall() {
+		return nil, ErrClosed
+	}
+	defer s.db.endCall()
+	if q.Before == 0 {
+		q.Before = math.MaxUint64
+	}
+	steps := firstSteps
+	if len(q.Filters) == 0 || q.From != 0 {
+		steps = math.MaxInt
+	}
+	l := &changeList{ChangeQuery: q, store: s}
+	for ; !l.isDone(); steps *= 2 {
+		err := l.addByArrival(steps)
+		if err == nil && !l.isDone() {
+			err = l.addByPath(steps)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read recent changes: %w", err)
+		}
+	}
+	return l.found, nil
+}
+
+// changeList is one call of [Store.Changes]. It has dealt with all arrivals from Before on.
+type changeList struct {
+	ChangeQuery
+	store *Store
+	found []Revision
+}
+
+func (l *changeList) isDone() bool { return len(l.found) >= l.Limit || l.Before <= max(l.From, 1) }
+
+// addByArrival goes back through the arrivals, until it has passed over a number of them.
+func (l *changeList) addByArrival(steps int) error {
+	db := l.store.db
+	it, err := newIterator(db, arrivalKey(nil, l.From), arrivalKey(nil, l.Before))
+	if err != nil {
+		return db.wrapError(err)
+	}
+	for ok := it.Last(); err == nil && steps > 0 && !l.isDone(); ok = it.Prev() {
+		if !ok {
+			l.Before = 0
+			break
+		}
+		had := len(l.found)
+		err = l.add(binary.BigEndian.Uint64(it.Key()[1:]), it.Value())
+		if len(l.found) == had {
+			steps--
+		}
+	}
+	return errors.Join(err, db.wrapError(it.Close()))
+}
+
+// add takes the next arrival with the value of its key, and lists the commit if it is wanted and shown.
+func (l *changeList) add(arrival uint64, value []byte) error {
+	l.Before = arrival
+	a, err := parseArrival(value)
+	if err != nil || a.invalid || a.revoked || !l.has(a.path) || l.store.Erased().Has(a.hash) {
+		return err
+	}
+	c, err := l.store.db.readEntry(location{arrival: arrival, path: a.path})
+	if err != nil {
+		return err
+	}
+	c.Hash = a.hash
+	l.found = append(l.found, Revision{Commit: c, Arrival: arrival})
+	return nil
+}
