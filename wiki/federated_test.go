@@ -37,3 +37,14 @@ func TestSlugsOfAllScripts(t *testing.T) {
 		}
 	}
 }
+
+// TestSitemapAfterASlug: an address enters only the names of the pages, and the sitemap still gets their texts.
+func TestSitemapAfterASlug(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Shop/Tires", "We have many.\n")
+	w.put("Old", "x\n")
+	wantBody(t, w.get("/tires.json"), "We have many.")
+	w.rename("Old", "New")
+	w.awaitBody("/new.json", `"story"`)
+	wantBody(t, w.get("/system/sitemap.json"), `"title":"Shop Tires"`, `"synopsis":"We have many."`)
+}

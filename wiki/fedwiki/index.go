@@ -14,24 +14,17 @@ import (
 
 // Index finds pages by their slugs. Its methods may be called concurrently.
 type Index struct {
-	// Fill is called before each question, so that it can enter the pages at the first one. It may be nil.
-	// It is a pointer, so that indexes can be compared.
-	Fill  *func()
 	scope *authz.Scope
 	*entries
 }
 
 // Within returns the part of the index that a reader may see.
-func (x *Index) Within(scope *authz.Scope) *Index { return &Index{x.Fill, scope, x.entries} }
-
-func (x *Index) fill() {
-	if x.Fill != nil {
-		(*x.Fill)()
-	}
-}
+func (x *Index) Within(scope *authz.Scope) *Index { return &Index{scope, x.entries} }
 
 // entries is the state that all views of an index share.
 type entries struct {
+	fillNames, fillTexts func()
+
 	mu     sync.RWMutex
 	pages  map[string]*Entry   // by name
 	bySlug map[string][]string // names; links may leave out the folders
@@ -45,9 +38,13 @@ type Entry struct {
 	Synopsis string `json:"synopsis"`
 }
 
-// NewIndex returns an empty index.
-func NewIndex() *Index {
-	return &Index{entries: &entries{pages: make(map[string]*Entry), bySlug: make(map[string][]string)}}
+// NewIndex returns an empty index. It calls fillNames before each [Index.Find], and fillTexts before each [Index.List],
+// so that they can enter the pages when these are first needed.
+func NewIndex(fillNames, fillTexts func()) *Index {
+	return &Index{entries: &entries{
+		fillNames: fillNames, fillTexts: fillTexts,
+		pages: make(map[string]*Entry), bySlug: make(map[string][]string),
+	}}
 }
 
 // ownSlug returns the slug under which the sitemap lists a page. A hash stands for other scripts, which [Slug] drops.
@@ -69,15 +66,28 @@ func slugsOf(name string) []string {
 
 // Set enters a page. date is in milliseconds.
 func (x *Index) Set(name, text string, date int64) {
-	e := &Entry{Slug: ownSlug(name), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text))}
+	e := Entry{Slug: ownSlug(name), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text))}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.pages[name] == nil {
-		for _, slug := range slugsOf(name) {
-			x.bySlug[slug] = append(x.bySlug[slug], name)
-		}
+	x.addName(name)
+	*x.pages[name] = e
+}
+
+// AddName lets [Index.Find] find a page whose text has not been read.
+func (x *Index) AddName(name string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.addName(name)
+}
+
+func (x *Index) addName(name string) {
+	if x.pages[name] != nil {
+		return
 	}
-	x.pages[name] = e
+	for _, slug := range slugsOf(name) {
+		x.bySlug[slug] = append(x.bySlug[slug], name)
+	}
+	x.pages[name] = &Entry{Slug: ownSlug(name)}
 }
 
 // Remove removes a page.
@@ -98,7 +108,7 @@ func (x *Index) Remove(name string) {
 
 // Find returns the page with a slug. If several have it, a page with this title counts before one in a folder.
 func (x *Index) Find(slug string) (name string, ok bool) {
-	x.fill()
+	x.fillNames()
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	names := slices.DeleteFunc(slices.Clone(x.bySlug[slug]), func(name string) bool { return !x.scope.Has(name) })
@@ -115,7 +125,7 @@ func (x *Index) Find(slug string) (name string, ok bool) {
 
 // List returns up to limit pages, the last changed first.
 func (x *Index) List(limit int) []Entry {
-	x.fill()
+	x.fillTexts()
 	x.mu.RLock()
 	all := make([]Entry, 0, len(x.pages))
 	for name, e := range x.pages {
