@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -59,6 +60,22 @@ func (s *Service) RenamedTo(old Name) Name {
 		return to[0]
 	}
 	return ""
+}
+
+// RenamedFrom returns the present names of all pages that have ever left a name, whatever stands there now.
+func (s *Service) RenamedFrom(old Name) ([]Name, error) {
+	history, err := s.byName.store.History(old.Path(), 0, math.MaxInt)
+	if err != nil {
+		return nil, fmt.Errorf("read history of %q: %w", old, err)
+	}
+	var deletions []storage.Hash
+	for _, r := range history {
+		if r.Kind == storage.KindDelete {
+			deletions = append(deletions, r.Hash)
+		}
+	}
+	place, err := s.placeAfter(deletions)
+	return place.Names, err
 }
 
 // renamed returns the pages to which an old name leads.

@@ -7,10 +7,12 @@ package rename
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/original"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -41,9 +43,10 @@ func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, aft
 		return authz.Survey{}, err
 	}
 	s := &survey{BelongingsFinder: f, folder: folder, before: before, after: after}
-	pages := slices.DeleteFunc(f.Names(), isFile)
-	names := slices.DeleteFunc(pages, s.isUnconcerned())
-	slices.Sort(names)
+	names, err := s.concernedPages()
+	if err != nil {
+		return authz.Survey{}, err
+	}
 	s.found.Unexamined = max(0, len(names)-maxExamined)
 	for _, name := range names[:len(names)-s.found.Unexamined] {
 		if err := ctx.Err(); err != nil {
@@ -64,16 +67,73 @@ func hasBorders(rules authz.Rulebook) bool {
 	return slices.ContainsFunc(rules.Folders(), func(folder string) bool { return folder != "" })
 }
 
-// isUnconcerned returns a test that leaves the pages in the folder, and those elsewhere whose belongings a change
-// of its rule may open.
-func (s *survey) isUnconcerned() func(name string) bool {
-	changes := s.before != s.after
-	return func(name string) bool {
-		if authz.Contains(s.folder, name) {
-			return false
+// concernedPages returns the pages in the folder, and those elsewhere whose belongings a change of its rule may open,
+// sorted. Only files in the folder get other readers, so it begins with them, and reads the history of no other page.
+func (s *survey) concernedPages() ([]string, error) {
+	var inside, outside, files []string
+	for _, name := range s.Names() {
+		switch isInside := authz.Contains(s.folder, name); {
+		case isInside && isFile(name):
+			files = append(files, name)
+		case isInside:
+			inside = append(inside, name)
+		case !isFile(name):
+			outside = append(outside, name)
 		}
-		return !changes || !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder))
 	}
+	if s.before != s.after && len(files) > 0 {
+		owners, err := s.ownersByName(files)
+		if err != nil {
+			return nil, err
+		}
+		leadsInside := s.leadsInside()
+		for _, name := range outside {
+			if !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder)) {
+				continue
+			}
+			if owners[name] || slices.ContainsFunc(s.Wiki.Links.LinkedFiles(page.Name(name)), leadsInside) {
+				inside = append(inside, name)
+			}
+		}
+	}
+	slices.Sort(inside)
+	return inside, nil
+}
+
+// leadsInside returns a test of whether the name of a file lies in the folder, or is an old name of one that does.
+func (s *survey) leadsInside() func(file page.Name) bool {
+	isInside := func(file page.Name) bool { return authz.Contains(s.folder, string(file)) }
+	known := map[page.Name]bool{} // many pages share a picture
+	return func(file page.Name) bool {
+		leads, isKnown := known[file]
+		if !isKnown {
+			leads = isInside(file) || isInside(s.Wiki.Pages.RenamedTo(file))
+			known[file] = leads
+		}
+		return leads
+	}
+}
+
+// ownersByName returns the pages that have, or once had, a name beside or above one of files: all those whose
+// [NamedFilesOf] can include one.
+func (s *survey) ownersByName(files []string) (map[string]bool, error) {
+	places := map[string]bool{}
+	for _, file := range files {
+		places[bare(file).Folder()] = true
+		places[original.PageBeside(string(bare(file)))] = true
+	}
+	delete(places, "")
+	owners := maps.Clone(places)
+	for place := range places {
+		left, err := s.Wiki.Pages.RenamedFrom(page.Name(place))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range left {
+			owners[string(name)] = true
+		}
+	}
+	return owners, nil
 }
 
 // gainers names who may read to, but not from.
