@@ -43,8 +43,8 @@ type Node interface {
 	Arrange(ctx context.Context, request api.ArrangeRequest) (api.ArrangeResponse, error)
 	// Stream sends revisions to POST import, and returns the response body while it does.
 	Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error)
-	// Names lists the pages and files whose names begin with prefix.
-	Names(ctx context.Context, prefix string) ([]string, error)
+	// Names lists the pages and files whose names begin with one of prefixes, and maybe others.
+	Names(ctx context.Context, prefixes []string) ([]string, error)
 	// LastSource returns the source of the newest revision of a page whose source begins with prefix, or "".
 	LastSource(ctx context.Context, name, prefix string) (string, error)
 	// CompareReaders says for up to [api.MaxImportItems] pairs of names whether the second has further readers.
@@ -55,8 +55,8 @@ type Node interface {
 	HasCommit(ctx context.Context, hash string) (bool, error)
 	// Text returns the current text of the page name, or "" if there is none.
 	Text(ctx context.Context, name string) (string, error)
-	// Files lists all attachments.
-	Files(ctx context.Context) ([]api.File, error)
+	// Files lists the attachments whose names begin with one of prefixes, and maybe others.
+	Files(ctx context.Context, prefixes []string) ([]api.File, error)
 }
 
 // Detect returns the kind of the source at a path.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -154,17 +155,17 @@ func (im *Import) warnCollisions(ctx context.Context, node Node, r *Result) erro
 	if folder == "" {
 		folder, begin = page.ImportedFolder, "_"
 	}
-	moved := map[string]bool{}
+	moved := map[string]bool{} // by the original names
 	for _, e := range im.entries {
 		if strings.HasPrefix(e.Name, folder+begin) {
-			moved[e.Name] = true
+			moved[e.Name[len(folder):]] = true
 		}
 	}
 	if len(moved) == 0 {
 		return nil
 	}
-	names, err := node.Names(ctx, begin)
-	names = slices.DeleteFunc(names, func(name string) bool { return !moved[folder+name] })
+	names, err := node.Names(ctx, slices.Collect(maps.Keys(moved)))
+	names = slices.DeleteFunc(names, func(name string) bool { return !moved[name] })
 	for _, name := range names[:min(len(names), maxCollisionsNamed)] {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the wiki already has %q; it is unchanged, and the imported one is %q", name, folder+name))
 	}

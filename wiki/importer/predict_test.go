@@ -14,7 +14,7 @@ type listing struct {
 	names []string
 }
 
-func (l listing) Names(context.Context, string) ([]string, error) { return l.names, nil }
+func (l listing) Names(context.Context, []string) ([]string, error) { return l.names, nil }
 
 func TestManyCollisionsAreCounted(t *testing.T) {
 	im := Import{inventory: inventory.New(inventory.Config{Into: "Old"})}

@@ -86,12 +86,17 @@ func (n *Remote) Text(ctx context.Context, name string) (string, error) {
 }
 
 // Files implements Node.
-func (n *Remote) Files(ctx context.Context) (files []api.File, err error) {
-	err = apiclient.Each(ctx, n.Operator, "files", url.Values{}, func(f api.File, _ json.RawMessage) error {
+func (n *Remote) Files(ctx context.Context, prefixes []string) (files []api.File, err error) {
+	add := func(f api.File, _ json.RawMessage) error {
 		files = append(files, f)
 		return nil
-	})
-	return files, err
+	}
+	for _, prefix := range fewPrefixes(prefixes) {
+		if err := apiclient.Each(ctx, n.Operator, "files", url.Values{"prefix": {prefix}}, add); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
 }
 
 // refusesItem reports whether the import can go on with the next item.
@@ -137,13 +142,19 @@ func (n *Remote) Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser
 }
 
 // Names implements Node.
-func (n *Remote) Names(ctx context.Context, prefix string) (names []string, err error) {
+func (n *Remote) Names(ctx context.Context, prefixes []string) (names []string, err error) {
 	add := func(item struct{ Path string }, _ json.RawMessage) error {
 		names = append(names, item.Path)
 		return nil
 	}
-	if err = apiclient.Each(ctx, n.Operator, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
-		err = apiclient.Each(ctx, n.Operator, "files", url.Values{"prefix": {prefix}}, add)
+	for _, prefix := range fewPrefixes(prefixes) {
+		if err := apiclient.Each(ctx, n.Operator, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err != nil {
+			return nil, err
+		}
+	}
+	files, err := n.Files(ctx, prefixes)
+	for _, f := range files {
+		names = append(names, f.Path)
 	}
 	return names, err
 }

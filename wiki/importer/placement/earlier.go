@@ -2,6 +2,7 @@ package placement
 
 import (
 	"context"
+	"maps"
 	"path"
 	"slices"
 
@@ -180,7 +181,7 @@ func (p *Plan) findByContent(ctx context.Context, wiki Wiki) error {
 	if len(folders) == 0 || len(wanted) == 0 {
 		return nil
 	}
-	stored, err := wiki.Files(ctx)
+	stored, err := wiki.Files(ctx, slices.Collect(maps.Keys(folders)))
 	for _, s := range stored {
 		f := wanted[content{path.Base(s.Path), s.SHA256}]
 		if f != nil && f.place == "" && folders[path.Dir(s.Path)] && p.claim(s.Path) {

@@ -37,8 +37,8 @@ type Wiki interface {
 	Widens(ctx context.Context, pairs []api.NamePair) ([]bool, error)
 	// Text returns the current text of the page name, or "" if there is none.
 	Text(ctx context.Context, name string) (string, error)
-	// Files lists the attachments of the wiki.
-	Files(ctx context.Context) ([]api.File, error)
+	// Files lists the attachments whose names begin with one of prefixes, and maybe others.
+	Files(ctx context.Context, prefixes []string) ([]api.File, error)
 }
 
 // Plan has the pages and files of one import. Call AddText for all pages, then Decide, and then the other methods. It
