@@ -184,3 +184,35 @@ func TestErasedValueLeavesTables(t *testing.T) {
 		w.wantNoLeak(200, "/Keys", "/Keys?print", v1+"pages?in=Keys", v1+"properties")
 	})
 }
+
+// TestFilteredListInOnePart: a filtered list can be had whole, so that it is sorted once.
+func TestFilteredListInOnePart(t *testing.T) {
+	w := newWorld(t, nil)
+	w.saveMany("Notes", "Ann", "", 1200)
+	w.settle()
+	list := decode(t, w.get(v1+"pages?in=Notes&limit=100000"))
+	if got := len(list["items"].([]any)); got != 1200 || list["next"] != nil {
+		t.Errorf("got %d pages and the cursor %v, want 1200 and none", got, list["next"])
+	}
+}
+
+// TestTitleAndTagsByTheAPI: they are those of the present text, whether or not the catalog has read it.
+func TestTitleAndTagsByTheAPI(t *testing.T) {
+	w := newWorld(t, func(c *settings) { c.CatalogDir = t.TempDir() })
+	long := strings.Repeat("é", 150)
+	for _, c := range []struct{ text, want string }{
+		{"# One\n\n#red #Blue\n", "One [red Blue]"},
+		{"# Two\n\n#blue\n", "Two [blue]"},
+		{"No heading.\n", "Plan []"},
+		{"# " + long + "\n", long + " []"},
+	} {
+		w.put("Team/Plan", c.text, "current")
+		for _, when := range []string{"at once", "later"} {
+			p := decode(t, w.get(v1+"pages/Team/Plan"))
+			if got := fmt.Sprint(p["title"], " ", p["tags"]); got != c.want {
+				t.Errorf("%s: got %s, want %s", when, got, c.want)
+			}
+			w.settle()
+		}
+	}
+}

@@ -55,7 +55,9 @@ func (c *Client) unreadable(err error) error {
 
 // Each calls fn with each item of a list, following its cursors. It changes query.
 func Each[Item any](ctx context.Context, c *Client, path string, query url.Values, fn func(Item, json.RawMessage) error) error {
-	query.Set("limit", "1000")
+	if !query.Has("limit") {
+		query.Set("limit", "1000")
+	}
 	for {
 		list, _, err := Get[api.List[json.RawMessage]](ctx, c, path, query)
 		if err != nil {

@@ -1,12 +1,15 @@
 package catalog
 
 import (
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // hasOwnTitle reports whether the title of a page differs from its name in more than capitals, which links and
@@ -75,4 +78,19 @@ func (l *links) rivalByTitle(title string) string {
 		return ""
 	}
 	return rival
+}
+
+// TitleAndTags returns what the text of a page says, if the catalog has parsed just that text and kept its title whole.
+// A page without a title has the last part of its name.
+func (c *Catalog) TitleAndTags(p *page.Page) (title string, tags []string, ok bool) {
+	if len(p.Heads) != 1 || p.Latest == nil || p.Latest.Erased {
+		return "", nil, false
+	}
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	e := c.byName[string(p.Name)]
+	if e == nil || c.hides(e) || e.head != p.Heads[0] || len(e.title) > maxTitle-utf8.UTFMax {
+		return "", nil, false
+	}
+	return e.title, slices.Clone(e.tags), true
 }

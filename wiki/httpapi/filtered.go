@@ -14,7 +14,11 @@ import (
 	"github.com/erwik/erwik/wiki/pagequery"
 	"github.com/erwik/erwik/wiki/property"
 	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/server"
 )
+
+// maxPartBytes is the size at which a long part of a filtered list ends.
+const maxPartBytes = 4 << 20
 
 // hasFilter reports whether a query asks for pages by their properties.
 func hasFilter(query url.Values) bool {
@@ -38,8 +42,13 @@ func filterOf(query url.Values) (f pagequery.Filter, err error) {
 	return f, nil
 }
 
-// listFiltered serves GET pages with a filter. A cursor counts the pages that came before.
-func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request, limit int) error {
+// listFiltered serves GET pages with a filter. A cursor counts the pages that came before. Each part filters and sorts
+// the whole folder, so one may have all of its pages.
+func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request) error {
+	limit, err := server.LimitUpTo(r, pagequery.MaxScanned)
+	if err != nil {
+		return err
+	}
 	query := r.URL.Query()
 	filter, err := filterOf(query)
 	if err != nil {
@@ -65,15 +74,14 @@ func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request, limit int
 	if skipped == 0 {
 		warnAbout(w.Header(), folder, result)
 	}
-	pages, next := result.Pages[min(int(skipped), len(result.Pages)):], ""
-	if len(pages) > limit {
-		pages, next = pages[:limit], strconv.Itoa(int(skipped)+limit)
+	pages := result.Pages[min(int(skipped), len(result.Pages)):]
+	items, err := h.describePart(pages[:min(len(pages), limit)], filter.Show)
+	if err != nil {
+		return err
 	}
-	items := make([]api.PageItem, len(pages))
-	for i, p := range pages {
-		if items[i], err = h.describe(p, filter.Show); err != nil {
-			return err
-		}
+	next := ""
+	if len(items) < len(pages) {
+		next = strconv.Itoa(int(skipped) + len(items))
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return answerList(w, r, items, next)
@@ -87,6 +95,36 @@ func (h *Handler) narrowed(pages []property.Page, query url.Values) []property.P
 		_, hasTag := slices.BinarySearch(tagged, page.Name(p.Name))
 		return !strings.HasPrefix(p.Name, prefix) || tag != "" && !hasTag
 	})
+}
+
+// describePart describes pages. Beyond [page.MaxList] of them, it ends at maxPartBytes.
+func (h *Handler) describePart(pages []property.Page, names []string) ([]api.PageItem, error) {
+	items, size := []api.PageItem{}, 0
+	for _, p := range pages {
+		if len(items) >= page.MaxList && size >= maxPartBytes {
+			break
+		}
+		item, err := h.describe(p, names)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, item)
+		size += sizeOf(item)
+	}
+	return items, nil
+}
+
+// sizeOf estimates the length of an item in JSON.
+func sizeOf(item api.PageItem) int {
+	const keys, head, quotes = 50, 43, 6
+	size := keys + len(item.Path) + len(item.Title) + head*len(item.Heads)
+	for name, values := range item.Properties {
+		size += len(name) + quotes
+		for _, value := range values {
+			size += len(value) + quotes
+		}
+	}
+	return size
 }
 
 // describe returns a page with the named properties, or with all if there are no names.

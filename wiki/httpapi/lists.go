@@ -18,12 +18,12 @@ import (
 )
 
 func (h *Handler) ListPages(w http.ResponseWriter, r *http.Request) error {
+	if hasFilter(r.URL.Query()) {
+		return h.listFiltered(w, r)
+	}
 	limit, err := server.LimitOf(r)
 	if err != nil {
 		return err
-	}
-	if hasFilter(r.URL.Query()) {
-		return h.listFiltered(w, r, limit)
 	}
 	pages, next, err := h.listPages(w, r, limit)
 	if err != nil {

@@ -76,7 +76,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	a := h.describePage(p.Page)
-	if err := h.readText(r.Context(), a, p.Text); err != nil {
+	if title, tags, isKnown := h.Catalog.TitleAndTags(p.Page); isKnown {
+		a.Text, a.Title, a.Tags = string(p.Text), title, orEmpty(tags)
+	} else if err := h.readText(r.Context(), a, p.Text); err != nil {
 		return err
 	}
 	if err := h.warnOfWaitingEdits(w, p.Page); err != nil {

@@ -13,7 +13,10 @@ import (
 const defaultLimit = 100
 
 // LimitOf returns the limit in the query.
-func LimitOf(r *http.Request) (int, error) {
+func LimitOf(r *http.Request) (int, error) { return LimitUpTo(r, page.MaxList) }
+
+// LimitUpTo is [LimitOf] for a list with a maximum of its own.
+func LimitUpTo(r *http.Request, most int) (int, error) {
 	text := r.URL.Query().Get("limit")
 	if text == "" {
 		return defaultLimit, nil
@@ -22,7 +25,7 @@ func LimitOf(r *http.Request) (int, error) {
 	if err != nil || n < 1 {
 		return 0, api.BadRequest("limit", "%.40q is not a number above 0", text)
 	}
-	return min(n, page.MaxList), nil
+	return min(n, most), nil
 }
 
 // ArrivalOf reads the cursor of a list in the order of arrival.

@@ -22,6 +22,7 @@ func (a app) pageList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
+			query.Set("limit", "100000") // the node sorts again for each part, and cuts this to what it allows
 			filter.AddTo(query)
 			err := apiclient.Each(c.Context(), a.API(), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
 				if a.JSON {
