@@ -27,7 +27,7 @@ const internetMethod = "Hosts are network namespaces. Each sends 50 Mbit/s throu
 | Syncthing, without discovery and relays | before the request to scan that folder, at one of two connected devices | when the other's folder has all files |
 | an object | before its upload to one node | when a client of the other has read it |
 | a join. Two nodes hold the wiki of [history](#history), and its founder sends only 512 kbit/s | before the new node starts | when it has their digest |
-| a save. Up to 20 are made, 250 ms apart, while photos cross in the same direction | before the request | at the other node's event |
+| a save. Up to 20 are made, 250 ms apart, while photos cross in the same direction. At 1 Mbit/s and 600 ms, those of three runs count together | before the request | at the other node's event |
 | an import, of files of 30 KB to 3.5 MB. Its limit is ` + "`cp`, `sync`" + ` and SHA-256 | before the command | at its end |
 
 Nodes and devices are connected before the clock starts, so they can beat the limit. A link has stood for 12 round trips by then, and has carried no file.

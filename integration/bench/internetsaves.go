@@ -18,44 +18,71 @@ import (
 const (
 	savesInTransfer = 20
 	savePause       = 250 * time.Millisecond
-	saveMargin      = 500 * time.Millisecond // what a save may take beyond a round trip
+	saveMargin      = 500 * time.Millisecond  // what a save may take beyond a round trip
+	secondDrop      = 1500 * time.Millisecond // what it may take further, if it is dropped twice
+	thinRuns        = 3                       // on a path that [dropsTwice]
 )
 
 // savesAt measures saves while photos cross a path with that rate.
 func (b *internetBench) savesAt(rate int) pathWork {
 	return func(path wan.Path) ([]row, error) {
 		path.Rate = rate
-		from, to, remove, err := b.newPair(path)
-		if err != nil {
-			return nil, err
+		runs := 1
+		if dropsTwice(path) {
+			runs = thinRuns
 		}
-		defer remove()
-		if err := photoAlbum().write(from.albumDir()); err != nil {
-			return nil, err
+		var times []time.Duration
+		for range runs {
+			more, err := b.saveDuringTransfer(path)
+			if err != nil {
+				return nil, err
+			}
+			fmt.Println("the saves took", more)
+			times = append(times, more...)
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), setupTime)
-		defer cancel()
-		if err := b.importAt(ctx, from, from.albumDir()); err != nil {
-			return nil, err
-		}
-		times, err := saveUntil(ctx, from, to, to.holds(photoAlbum()))
-		if err != nil {
-			return nil, err
-		}
-		fmt.Println("the saves took", times)
-		work := fmt.Sprintf("the slowest of %d saves reaches the other node during a transfer, %d Mbit/s", len(times), rate/wan.Mbit)
-		slowest := row{work: label(work, path), figure: ms(slices.Max(times)), unit: "ms", target: atMost(ms(path.RoundTrip + saveMargin))}
-		if path.RoundTrip < satellite {
-			return []row{slowest}, nil
-		}
-		// A packet that the full queue drops costs TCP a further round trip, which here exceeds the margin.
-		// The median shows whether all saves need that round trip.
-		aim := "≤ " + quantity(slowest.target.bound, "ms")
-		slowest.target = atMost(ms(2*path.RoundTrip + saveMargin)).inPlaceOf(aim)
-		usual := row{work: "their median", figure: ms(median(times)), unit: "ms", target: atMost(ms(path.RoundTrip))}
-		return []row{slowest, usual}, nil
+		return saveRows(path, times), nil
 	}
 }
+
+func (b *internetBench) saveDuringTransfer(path wan.Path) ([]time.Duration, error) {
+	from, to, remove, err := b.newPair(path)
+	if err != nil {
+		return nil, err
+	}
+	defer remove()
+	if err := photoAlbum().write(from.albumDir()); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), setupTime)
+	defer cancel()
+	if err := b.importAt(ctx, from, from.albumDir()); err != nil {
+		return nil, err
+	}
+	return saveUntil(ctx, from, to, to.holds(photoAlbum()))
+}
+
+func saveRows(path wan.Path, times []time.Duration) []row {
+	slices.Sort(times)
+	work := fmt.Sprintf("the slowest of %d saves reaches the other node during a transfer, %d Mbit/s", len(times), path.Rate/wan.Mbit)
+	slowest := row{work: label(work, path), figure: ms(slices.Max(times)), unit: "ms", target: atMost(ms(path.RoundTrip + saveMargin))}
+	if path.RoundTrip < satellite {
+		return []row{slowest}
+	}
+	// A packet that the full queue drops costs TCP a timeout, which here exceeds the margin.
+	// The median shows whether all saves need the timeout.
+	aim := "≤ " + quantity(slowest.target.bound, "ms")
+	slowest.target = atMost(ms(2*path.RoundTrip + saveMargin)).inPlaceOf(aim)
+	usual := row{work: "their median", figure: ms(median(times)), unit: "ms", target: atMost(ms(path.RoundTrip))}
+	if !dropsTwice(path) {
+		return []row{slowest, usual}
+	}
+	most := row{work: "their 90th percentile", figure: ms(times[len(times)*9/10]), unit: "ms", target: slowest.target}
+	slowest.target.bound += ms(secondDrop)
+	return []row{slowest, most, usual}
+}
+
+// dropsTwice reports whether the queue of a path is so short beside its round trip that a save may be dropped twice.
+func dropsTwice(path wan.Path) bool { return path.RoundTrip >= satellite && path.Rate <= wan.Mbit }
 
 // saveUntil saves pages until a check passes, and returns how long each took to reach the other node.
 func saveUntil(ctx context.Context, from, to *host, hasEnded func(context.Context) error) (times []time.Duration, err error) {

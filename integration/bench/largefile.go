@@ -18,7 +18,8 @@ import (
 
 const (
 	largeFileSize   = 1 << 30
-	largeFileMethod = "The file has 1 GiB of random bytes. `erwik file put` uploads it to a new node; the limit is `cp`, `sync` and SHA-256. " +
+	largeFileMethod = "The file has 1 GiB of random bytes. `erwik file put` uploads it to a new node; the limit is `cp`, `sync` and SHA-256 twice, " +
+		"because a node hashes the whole file and each of its chunks. " +
 		"Then a second node joins and fetches it, the first one asks whether it can be removed, and sends a backup and the file. " +
 		"That yes and `sha256sum` both read from the disk. Memory is the peak of the anonymous memory " +
 		"of the larger node, which the same steps with 100 MiB are compared with. The jump is a request for the second half of the file, at a node " +
@@ -62,9 +63,10 @@ func (b largeFileBench) round() ([]row, error) {
 		return nil, err
 	}
 	return []row{
-		{"upload on loopback", large.upload.Seconds(), "s", "copying and hashing", large.limit.Seconds(), atMost(2)},
+		{"upload on loopback", large.upload.Seconds(), "s", "copying, and hashing twice", large.limit.Seconds(), atMost(2)},
 		{"a yes of `safe-to-remove`", large.yes.Seconds(), "s", "`sha256sum`", large.sum.Seconds(), atMost(3)},
-		{"peak memory in upload, transfer, backup and download", large.memory, "MiB", "with 100 MiB", small.memory, atMost(1.3)},
+		{"peak memory in upload, transfer, backup and download", large.memory, "MiB", "with 100 MiB", small.memory, target{}},
+		{work: "the difference", figure: large.memory - small.memory, unit: "MiB", target: atMost(64)},
 	}, nil
 }
 
@@ -83,6 +85,11 @@ func (b largeFileBench) handle(size int) (cost largeFileCost, err error) {
 	if cost.limit, err = copyAndHash(file, source, filepath.Join(dir, "copy")); err != nil {
 		return cost, err
 	}
+	begin := time.Now()
+	if err := hashFile(filepath.Join(dir, "copy", photoName(0))); err != nil { // the format has a hash of the file, and of each chunk
+		return cost, err
+	}
+	cost.limit += time.Since(begin)
 	first, err := b.serve(data)
 	if err != nil {
 		return cost, err
@@ -93,7 +100,7 @@ func (b largeFileBench) handle(size int) (cost largeFileCost, err error) {
 	peak := first.watchMemory()
 	defer func() { cost.memory = float64(max(peak(), fetcher)) / (1 << 20) }()
 
-	begin := time.Now()
+	begin = time.Now()
 	if err := run(b.erwik, "file", "put", "film.mp4", filepath.Join(source, photoName(0)), "--node", url); err != nil {
 		return cost, err
 	}

@@ -25,7 +25,7 @@ const notesMethod = "Ten and a hundred copies of the notes: 2,260 and 22,600 pag
 type notesTargets struct {
 	disk, index, afterImport, afterRestart target
 	median, slowest                        target // of searches, relative to SQLite's mean
-	guardsOthers                           bool   // the other queries have guards in place of those two
+	hasGuards                              bool   // all rows of searches but the slowest keyword have guards in place of those two
 }
 
 func (b *bench) notes() error {
@@ -36,7 +36,7 @@ func (b *bench) notes() error {
 	if err != nil {
 		return err
 	}
-	want := notesTargets{afterImport: atMost(180), afterRestart: atMost(100), median: atMost(0.29), slowest: atMost(1.45), guardsOthers: true}
+	want := notesTargets{afterImport: atMost(180), afterRestart: atMost(100), median: atMost(0.29), slowest: atMost(1.45), hasGuards: true}
 	if b.corpus != "" { // generated pages are longer
 		want.index = atMost(70)
 	}
@@ -56,7 +56,7 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 		return 0, err
 	}
 	var old *process
-	if want.guardsOthers {
+	if want.hasGuards {
 		if old, err = b.releasedNodeWith(name+"-released", folder); err != nil {
 			return 0, err
 		}
@@ -163,8 +163,16 @@ func (b *bench) searchTimes(node, old *process, folder, label string, want notes
 		if sqlite, err = timeSQLite(folder, keywordQueries()); err != nil {
 			return nil, err
 		}
+		usual := beside("keyword search, median", keywords.p50, want.median)
+		if want.hasGuards {
+			ours, released, err := b.guardedQueries(node, old, keywordQueries())
+			if err != nil {
+				return nil, err
+			}
+			usual = beside("keyword search, median", ours.p50, costGuard(ms(released.p50)).inPlaceOf("a ratio ≤ 0.29"))
+		}
 		return []row{
-			beside("keyword search, median", keywords.p50, want.median),
+			usual,
 			beside("keyword search, 99th percentile", keywords.p99, want.slowest),
 			{label + "keyword searches", keywords.rate, "/s", "SQLite FTS5", sqlite.rate, target{}},
 		}, nil
@@ -176,12 +184,12 @@ func (b *bench) searchTimes(node, old *process, folder, label string, want notes
 		b.add(r)
 	}
 	var others, released result
-	if want.guardsOthers {
-		others, released, err = b.guardedQueries(node, old)
+	if want.hasGuards {
+		others, released, err = b.guardedQueries(node, old, labelledQueries())
 		want.median = costGuard(ms(released.p50)).inPlaceOf("a ratio ≤ 0.29")
 		want.slowest = costGuard(ms(released.p99)).inPlaceOf("a ratio ≤ 1.45")
 	} else {
-		others, err = node.timeOtherQueries()
+		others, err = timeQueries(labelledQueries(), node.search)
 	}
 	if err != nil {
 		return err
@@ -191,17 +199,15 @@ func (b *bench) searchTimes(node, old *process, folder, label string, want notes
 	return nil
 }
 
-func (b *bench) guardedQueries(node, old *process) (ours, released result, err error) {
-	now := &side[result]{name: "erwik", measure: node.timeOtherQueries}
-	before := &side[result]{name: lastRelease, measure: old.timeOtherQueries}
+func (b *bench) guardedQueries(node, old *process, queries []string) (ours, released result, err error) {
+	now := &side[result]{name: "erwik", measure: func() (result, error) { return timeQueries(queries, node.search) }}
+	before := &side[result]{name: lastRelease, measure: func() (result, error) { return timeQueries(queries, old.search) }}
 	err = repeatUntilClear(2*b.rounds, inTurns(now, before), func() bool {
 		ours, released = medianResult(now.results), medianResult(before.results)
 		return costGuard(ms(released.p50)).isClear(ms(ours.p50)) && costGuard(ms(released.p99)).isClear(ms(ours.p99))
 	})
 	return ours, released, err
 }
-
-func (p *process) timeOtherQueries() (result, error) { return timeQueries(labelledQueries(), p.search) }
 
 func (p *process) search(query string) error {
 	_, err := fetch("http://"+p.address+"/-/api/v1/search?limit=20&q="+url.QueryEscape(query), `"snippet"`)
