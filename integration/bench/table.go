@@ -31,6 +31,7 @@ func (b *bench) parts() []part {
 		{name: "notes", run: b.notes, method: notesMethod, needs: []string{"sqlite3"}},
 		{name: "start", run: b.start, method: startMethod},
 		{name: "work", run: b.work, method: workMethod},
+		{name: "answers", run: answersBench{b}.measure, method: answersMethod},
 		{name: "register", run: b.register, method: registerMethod},
 		{name: "saves", run: savesBench{b}.saves, method: savesMethod},
 		{name: "merge", run: mergeBench{b}.measure, method: mergeMethod},
