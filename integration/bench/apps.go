@@ -7,13 +7,25 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/integration/internal/applogin"
 )
 
 const appsMethod = "One `js` function that says hello, deployed twice under host names of its own: with `--external`, and behind the login " +
-	"for a group. `wrk` with 32 connections calls them in turns. The time of a call is that of the whole machine, with `wrk` and the function."
+	"for a group. `wrk` with 32 connections calls them in turns: as a browser, with the headers of Chromium's `fetch` on both sides, and as a " +
+	"program, with none. The time of a call is that of the whole machine, with `wrk` and the function."
+
+// browserHeaders are those of a script's request to its own site.
+func browserHeaders() []string {
+	return []string{
+		"Accept: */*", "Accept-Encoding: gzip, deflate, br, zstd", "Accept-Language: en-US,en;q=0.9", "Referer: http://app.localhost/",
+		`Sec-Ch-Ua: "Chromium";v="140", "Not=A?Brand";v="24"`, "Sec-Ch-Ua-Mobile: ?0", `Sec-Ch-Ua-Platform: "Linux"`,
+		"Sec-Fetch-Dest: empty", "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: same-origin",
+		"User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
+	}
+}
 
 // measureApps compares the calls of an app with those of the same program without a login.
 func (b runtimeBench) measureApps() error {
@@ -30,24 +42,30 @@ func (b runtimeBench) measureApps() error {
 	if err != nil {
 		return err
 	}
-	callers := []struct{ work, host, header string }{
-		{"", "open.localhost", "Accept: */*"},
-		{"call with a browser's login", "app.localhost", "Cookie: " + credentials.cookie},
-		{"call with a user's token", "app.localhost", "Authorization: Bearer " + credentials.token},
+	return errors.Join(
+		b.compareLogin("call with a browser's login", address, browserHeaders(), "Cookie: "+credentials.cookie),
+		b.compareLogin("call with a user's token", address, nil, "Authorization: Bearer "+credentials.token),
+	)
+}
+
+// compareLogin adds the row for calls that have some headers, and at the app also a credential.
+func (b runtimeBench) compareLogin(work, address string, headers []string, credential string) error {
+	var without, with []float64
+	timeCalls := func(times *[]float64, own ...string) error {
+		var options []string
+		for _, header := range slices.Concat(headers, own) {
+			options = append(options, "-H", header)
+		}
+		perSecond, err := b.wrk("http://"+address+"/", options...)
+		*times = append(*times, 1e6/perSecond)
+		return err
 	}
-	times := make([][]float64, len(callers))
-	for range 3 * b.rounds {
-		for i, caller := range callers {
-			perSecond, err := b.wrk("http://"+address+"/", "-H", "Host: "+caller.host, "-H", caller.header)
-			if err != nil {
-				return err
-			}
-			times[i] = append(times[i], 1e6/perSecond)
+	for range 5 * b.rounds {
+		if err := errors.Join(timeCalls(&without, "Host: open.localhost"), timeCalls(&with, "Host: app.localhost", credential)); err != nil {
+			return err
 		}
 	}
-	for i := 1; i < len(callers); i++ {
-		b.add(row{work: callers[i].work, figure: median(times[i]), unit: "µs", peer: "without a login", peerFigure: median(times[0]), target: atMost(1.15)})
-	}
+	b.add(row{work: work, figure: median(with), unit: "µs", peer: "without a login", peerFigure: median(without), target: atMost(1.15)})
 	return nil
 }
 
