@@ -72,7 +72,7 @@ func (n *Node) teamRoutes() []route.Route {
 func (n *Node) startTeam() error {
 	n.run(n.team.sender.Run, n.team.editors.Run, n.team.claims.Run, func(ctx context.Context) { n.team.mentions.Run(ctx, n.log) })
 	n.wiki.EveryWhileWatched(time.Second, func() { n.wiki.Announce("comments", n.team.comments.TakeChanged()) })
-	if n.access.Directory.Latest().UserCount() > 0 { // their inboxes need them
+	if s, err := n.access.Directory.Current(); err == nil && s.UserCount() > 0 { // their inboxes need them
 		n.wiki.PrepareRecentEdits()
 	}
 	return nil
