@@ -7,9 +7,9 @@ import (
 	"io/fs"
 )
 
-// The other pictures are those of the README.
+// The folder internals is for contributors, and the other pictures are those of the README.
 //
-//go:embed *.md */*.md
+//go:embed *.md use/*.md operate/*.md services/*.md reference/*.md
 //go:embed images/comments.png images/conflict.png images/editor.png images/nodes.png images/services.png
 var files embed.FS
 

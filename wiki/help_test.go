@@ -52,7 +52,7 @@ func TestEachLinkToTheManualLeadsToItsSection(t *testing.T) {
 		t.Fatalf("the source has only these links: %v", links)
 	}
 	files := manual.Pages(docs.Files())
-	if len(files) < 45 {
+	if len(files) < 35 {
 		t.Fatalf("the manual has only these pages: %v", files)
 	}
 	local := regexp.MustCompile(`(?:href|src)="([/#][^"]*)"`)
@@ -111,6 +111,6 @@ func TestScreensLinkToTheManual(t *testing.T) {
 func TestSearchOfTheManual(t *testing.T) {
 	w := newWorld(t, nil)
 	wantBody(t, w.get("/-/help?q=https"), `<a href="/-/help/install#https">Installing: HTTPS</a>`)
-	wantBody(t, w.get("/-/help?q=%3Cnosuch%3E"), `value="&lt;nosuch&gt;"`, "No heading matches.")
-	wantBody(t, w.get("/-/help?q=a"), "More headings match.")
+	wantBody(t, w.get("/-/help?q=%3Cnosuch%3E"), `value="&lt;nosuch&gt;"`, "No section matches.")
+	wantBody(t, w.get("/-/help?q=node"), "More sections match.")
 }

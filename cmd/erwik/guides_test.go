@@ -34,7 +34,7 @@ func TestHelpPrintsGuides(t *testing.T) {
 	if got := help("backup", 0); !strings.Contains(got, "Usage:") || !strings.Contains(got, "erwik help backup.md") {
 		t.Errorf("a command has lost its help, or hides its guide: %s", got)
 	}
-	if got := help("MESH.md#containers", 0); !strings.HasPrefix(got, "## Containers\n") || strings.Contains(got, "\n## ") {
+	if got := help("MESH.md#a-small-node", 0); !strings.HasPrefix(got, "## A small node\n") || strings.Contains(got, "\n## ") {
 		t.Errorf("the section is: %s", got)
 	}
 	for command := range strings.FieldsSeq("doctor repair restore folder mail webhook user group token network service") {

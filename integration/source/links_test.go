@@ -29,7 +29,7 @@ var (
 // TestLinks: every relative link of the manual leads to a file, and to a heading if it names one.
 func TestLinks(t *testing.T) {
 	top := os.DirFS("../..")
-	for _, page := range append(manualPages(t, top), "README.md", "CHANGELOG.md") {
+	for _, page := range append(manualPages(t, top), "README.md", "CHANGELOG.md", "CONTRIBUTING.md") {
 		for _, target := range linksOf(t, top, page) {
 			if err := resolve(top, page, target); err != nil {
 				t.Errorf("%s links to %s: %v", page, target, err)
@@ -38,12 +38,16 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestIndex: the manual's index links to every page.
+// TestIndex: the manual's index links to every guide, and CONTRIBUTING.md to every page of the internals.
 func TestIndex(t *testing.T) {
 	top := os.DirFS("../..")
-	index := linksOf(t, top, "docs/README.md")
+	index, contributing := linksOf(t, top, "docs/README.md"), linksOf(t, top, "CONTRIBUTING.md")
 	for _, page := range manualPages(t, top) {
-		if page != "docs/README.md" && !slices.Contains(index, strings.TrimPrefix(page, "docs/")) {
+		if strings.HasPrefix(page, "docs/"+manual.Internals) {
+			if !slices.Contains(contributing, page) {
+				t.Errorf("CONTRIBUTING.md lacks %s", page)
+			}
+		} else if page != "docs/README.md" && !slices.Contains(index, strings.TrimPrefix(page, "docs/")) {
 			t.Errorf("docs/README.md lacks %s", page)
 		}
 	}
@@ -109,7 +113,7 @@ func manualPages(t *testing.T, top fs.FS) []string {
 	for _, page := range manual.Pages(folder) {
 		pages = append(pages, "docs/"+page)
 	}
-	if len(pages) < 45 {
+	if len(pages) < 35 {
 		t.Fatalf("the manual has only these pages: %v", pages)
 	}
 	return pages

@@ -32,8 +32,8 @@ const picturesFolder = "images/"
 func HelpRoutes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
 	h := handler{renderer, writer}
 	return []route.Route{{
-		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual, or searches its headings.",
-		Query:      []route.Param{route.String("q", "Words to find in the headings.")},
+		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual, or searches it.",
+		Query:      []route.Param{route.String("q", "Words to find in the manual.")},
 		Permission: authz.Public, Limit: route.Costly,
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: h.serve},
 	}, {

@@ -13,10 +13,12 @@ import (
 )
 
 const (
-	// Path is where a node serves the index. A guide is below it, as in /-/help/mesh#containers.
+	// Path is where a node serves the index. A guide is below it, as in /-/help/mesh#add-a-node.
 	Path = "/-/help"
 	// Index is the topic of the guide that lists all others.
 	Index = "readme"
+	// Internals is the folder of the pages for contributors. It lies among the guides, but is no part of the manual.
+	Internals = "internals/"
 )
 
 // Topic returns the topic that a name means: mesh for mesh, MESH.md or docs/operate/mesh.md.
@@ -76,7 +78,9 @@ func Read(files fs.FS, topic string) (guide string, found bool) {
 			return fmt.Sprintf("[%s](%s%s)", words, path.Base(target), anchor)
 		}
 		file, leaves := strings.CutPrefix(target, "../")
-		if !leaves {
+		if strings.HasPrefix(target, Internals) {
+			file = "docs/" + target
+		} else if !leaves {
 			return link // an example of Markdown
 		}
 		if strings.Trim(words, "`") == file {

@@ -43,25 +43,31 @@ func smallManual() fstest.MapFS {
 	}
 }
 
+func addressesOf(matches []Heading) string {
+	var addresses []string
+	for _, match := range matches {
+		addresses = append(addresses, strings.TrimPrefix(match.Address, Path+"/"))
+	}
+	return strings.Join(addresses, " ")
+}
+
 func TestSearch(t *testing.T) {
 	for query, want := range map[string]string{
-		"upgrade":                     "b",
+		"upgrade":                     "b b#https b#a-lost-password",
 		"https":                       "b#https",
 		"PASSWORDS":                   "b#a-lost-password a#passwords",
-		"password limit":              "a#passwords",
-		"password other":              "",
+		"password limit other":        "a#passwords",
+		"password other":              "b#a-lost-password a#passwords",
+		"how do I reset my password?": "b#a-lost-password a#passwords",
+		"reset lost key":              "b#a-lost-password",
 		"email":                       "a#e-mail",
 		"word":                        "",
-		"restic":                      "",
-		" ?":                          "",
+		"restic":                      "b#https",
+		"the ?":                       "",
 		strings.Repeat("https ", 100): "",
 	} {
 		matches, more := Search(smallManual(), query)
-		var addresses []string
-		for _, match := range matches {
-			addresses = append(addresses, strings.TrimPrefix(match.Address, Path+"/"))
-		}
-		if got := strings.Join(addresses, " "); got != want || more {
+		if got := addressesOf(matches); got != want || more {
 			t.Errorf("%q finds %q (more: %v), want only %q", query, got, more, want)
 		}
 	}
@@ -70,18 +76,23 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-func TestSearchPrefersHeadingsWithAllWords(t *testing.T) {
+func TestSearchPrefersHeadingsToTexts(t *testing.T) {
 	files := smallManual()
-	files["use/b.md"].Data = []byte("# A closed wiki\n## Stop a node\n")
-	files["reference/a.md"].Data = []byte("# Accounts\n## Close a wiki\n")
+	files["use/b.md"].Data = []byte("# Accounts\n## Stop\nClose the wiki, close it.\n## Links\nSee [there](#close-a-wiki).\n## Close a wiki\n")
 	matches, _ := Search(files, "close a wiki")
 	want := []Heading{
-		{Title: "A closed wiki", Address: Path + "/b"},
-		{Title: "Accounts", Text: "Close a wiki", Address: Path + "/a#close-a-wiki"},
-		{Title: "A closed wiki", Text: "Stop a node", Address: Path + "/b#stop-a-node"},
+		{Title: "Accounts", Text: "Close a wiki", Address: Path + "/b#close-a-wiki"},
+		{Title: "Accounts", Text: "Stop", Address: Path + "/b#stop"},
 	}
 	if !slices.Equal(matches, want) {
 		t.Errorf("got %v, want %v", matches, want)
+	}
+}
+
+func TestLinksToInternalsNameTheirFile(t *testing.T) {
+	files := fstest.MapFS{"use/b.md": {Data: []byte("See [merges](../internals/merge.md#x).")}}
+	if got, _ := Read(files, "b"); got != "See merges (`docs/internals/merge.md` in erwik's source)." {
+		t.Errorf("the guide is %q", got)
 	}
 }
 

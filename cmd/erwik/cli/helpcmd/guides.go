@@ -17,8 +17,8 @@ import (
 const manualTopic = "manual"
 
 // printGuide writes the named guide of the built-in manual to w. name may be a topic such as "mesh", a section such as
-// "mesh.md#the-lab", which is how guides link to each other, or "manual" for the list of guides. Any other name is
-// searched for in the headings.
+// "mesh.md#add-a-node", which is how guides link to each other, or "manual" for the list of guides. Any other name is
+// searched for in the manual.
 func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	if name == manualTopic {
 		_, err := io.WriteString(w, guideList(root))
@@ -37,12 +37,12 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	return err
 }
 
-// printMatches writes the headings of the manual that match query to w, each with the command that prints its section.
+// printMatches writes the sections of the manual that match query to w, each with the command that prints its section.
 // A query that finds nothing is a usage error.
 func printMatches(w io.Writer, query string) error {
 	matches, more := manual.Search(docs.Files(), query)
 	if len(matches) == 0 {
-		return cli.Usage(fmt.Errorf("help %q: unknown command, and no heading of the manual matches; "+
+		return cli.Usage(fmt.Errorf("help %q: unknown command, and no section of the manual matches; "+
 			"see erwik help, or erwik help manual for the guides", query))
 	}
 	var b strings.Builder
@@ -50,7 +50,7 @@ func printMatches(w io.Writer, query string) error {
 		fmt.Fprintf(&b, "%s\n    %s\n", match, manual.Command(match.Address))
 	}
 	if more {
-		b.WriteString("More headings match. Add a word to narrow the search.\n")
+		b.WriteString("More sections match. The best come first.\n")
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -61,8 +61,8 @@ func printMatches(w io.Writer, query string) error {
 func guideList(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
-	b.WriteString("Print one section of a guide with: erwik help mesh.md#containers\n")
-	b.WriteString("Search all headings with: erwik help WORD\n")
+	b.WriteString("Print one section of a guide with: erwik help mesh.md#add-a-node\n")
+	b.WriteString("Search the manual with: erwik help WORDS\n")
 	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
 	b.WriteString("\n")
 	for _, task := range manual.Tasks(docs.Files()) {

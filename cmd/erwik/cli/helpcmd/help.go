@@ -75,7 +75,7 @@ func Add(root *cobra.Command, shortNames []string) {
 }
 
 // addGuides extends "erwik help" to cover the built-in manual. If the argument is not a command, help prints the guide
-// of that name, or else searches the headings of all guides.
+// of that name, or else searches all guides.
 func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
@@ -84,7 +84,7 @@ func addGuides(root *cobra.Command) {
 	}
 	help.Use = "help [command | guide | words]"
 	help.Long = "Print the help of a command, or a guide of the manual.\n\"erwik help manual\" lists the guides. " +
-		"Other words are searched for in their headings."
+		"Other words are searched for in all of them."
 	help.Run = nil
 	help.RunE = func(c *cobra.Command, args []string) error {
 		topic, rest, err := root.Find(args)
