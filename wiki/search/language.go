@@ -31,6 +31,7 @@ const (
 	inAny         languages = 1<<languageCount - 1
 
 	// withAccents is no language. The terms of the index have no accents, so it notes which pages have any.
+	// It does not note where: "Müller" ranks "Müller" above "Muller GmbH", but not always above "Muller GmbH, Köln".
 	withAccents languages = 1 << languageCount
 )
 

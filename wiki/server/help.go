@@ -12,9 +12,9 @@ func HelpFor(code string, status int) string {
 	case "conflict", "in_conflict", "conflict_marker", "unknown_base", "no_proposal":
 		return "/-/help/writing#concurrent-edits"
 	case "no_file", "file_missing":
-		return "/-/help/writing#attachments"
+		return "/-/help/attachments"
 	case "query_too_long":
-		return "/-/help/writing#search"
+		return "/-/help/search"
 	case "readers_change":
 		return "/-/help/access#when-readers-change"
 	case "first_admin":
