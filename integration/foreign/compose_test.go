@@ -114,7 +114,7 @@ func TestContainers(t *testing.T) {
 // followManual runs the manual's proof, until it shows a save that came through e2 and whose late notice was discarded.
 func (e *engine) followManual() {
 	e.t.Helper()
-	page, err := os.ReadFile("../../docs/reference/replication.md")
+	page, err := os.ReadFile("../../docs/operate/lab.md")
 	script := regexp.MustCompile("(?s)```sh\n(commits=.*?)```").FindSubmatch(page)
 	if script == nil {
 		e.t.Fatalf("the manual has no such commands: %v", err)

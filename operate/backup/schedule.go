@@ -280,7 +280,7 @@ func (s *Schedule) finding() api.Finding {
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
 	case len(status.lackingVolumes) > 0:
 		f.Level, f.Text = api.LevelAct, f.Text+", and lacks this host's volume of "+describeVolumes(status.lackingVolumes)
-		f.Do = "remove that cause; for a denied permission, see: erwik help platforms.md. " +
+		f.Do = "remove that cause; for a denied permission, see: erwik help install.md#the-node-as-root. " +
 			"Only the next scheduled backup ends this finding; to be safe before that:  erwik backup FILE"
 	case status.Last.Incomplete && s.cfg.BoundsFiles:
 		f.Level, f.Do = api.LevelNote, "also back up a node that has all files"

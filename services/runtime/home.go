@@ -167,7 +167,7 @@ func (h *host) removeVolume(ctx context.Context, service string) error {
 	}
 	err = h.r.volumes.Remove(service)
 	if lacked := volume.LackedByRoot(); errors.Is(err, fs.ErrPermission) && len(lacked) > 0 {
-		err = fmt.Errorf("%w; the node runs as root without %s, see: erwik help platforms.md", err, strings.Join(lacked, ", "))
+		err = fmt.Errorf("%w; the node runs as root without %s, see: erwik help install.md#the-node-as-root", err, strings.Join(lacked, ", "))
 	}
 	return errors.Join(err, volume.LeftoversOf(h.r.cfg.DataDir, service).Remove(), release())
 }

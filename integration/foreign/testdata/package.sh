@@ -89,7 +89,7 @@ systemctl enable --now erwik
 kept
 
 # With the override of the manual, the node backs up a private folder of an image's user, and restores its owner.
-sed -n '/^\[Service\]$/,/^```$/p' /usr/share/doc/erwik/reference/platforms.md | sed '$d' >/run/systemd/system/erwik.service.d/root.conf
+sed -n '/^\[Service\]$/,/^```$/p' /usr/share/doc/erwik/operate/install.md | sed '$d' >/run/systemd/system/erwik.service.d/root.conf
 echo 'runtime = ["process"]' >>$config
 systemctl daemon-reload
 systemctl restart erwik

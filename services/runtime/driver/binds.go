@@ -66,7 +66,7 @@ func lackOfRights() string {
 	}
 	return "the node runs as root, but lacks the capabilities " + strings.Join(lacked, ", ") +
 		", so backups and moves fail on the private files of the image's users, and new mounts lose their owners; " +
-		"to grant them, see: erwik help platforms.md"
+		"to grant them, see: erwik help install.md#the-node-as-root"
 }
 
 func csvField(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
