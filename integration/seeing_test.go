@@ -253,7 +253,7 @@ func checkRules(t *testing.T, check func(where, expr string)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manual, err := os.ReadFile("../docs/reference/monitoring.md")
+	manual, err := os.ReadFile("../docs/operate/operating.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -288,7 +288,7 @@ func checkRules(t *testing.T, check func(where, expr string)) {
 				}
 			}
 			if !bytes.Contains(manual, []byte("`"+r.Alert+"`")) {
-				t.Errorf("docs/reference/monitoring.md has no line for %s", r.Alert)
+				t.Errorf("docs/operate/operating.md has no line for %s", r.Alert)
 			}
 		}
 	}

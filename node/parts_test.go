@@ -112,13 +112,13 @@ func TestOnlyFailedPartsForgetAgain(t *testing.T) {
 
 func TestManualListsAllEntries(t *testing.T) {
 	var table string
-	for _, page := range []string{"reference/storage.md", "internals/formats.md"} {
+	for _, page := range []string{"operate/storage.md", "internals/formats.md"} {
 		text, err := os.ReadFile("../docs/" + page)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_, section, _ := strings.Cut(string(text), "## The data directory")
-		section, _, _ = strings.Cut(section, "\n## ")
+		section, _, _ = strings.Cut(section, "\n##")
 		table += section
 	}
 	for _, entry := range claimedEntries(&Node{}) {

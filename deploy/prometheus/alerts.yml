@@ -1,5 +1,5 @@
 # Alert rules for erwik. Every node is scraped at /-/metrics (over loopback, or
-# with the edit token or operator's key as bearer token). docs/reference/monitoring.md,
+# with the edit token or operator's key as bearer token). docs/operate/operating.md,
 # "Alerts", says what each means.
 groups:
   - name: erwik

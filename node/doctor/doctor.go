@@ -103,7 +103,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	nodes := n.Member.Topology().Nodes()
 	d.Report.Copies = api.CountCopies(nodes)
 	d.Add("mesh", n.joinFinding(&h))
-	d.Add("store", explained("/-/help/operating#a-full-disk", n.diskFinding()))
+	d.Add("store", explained("/-/help/storage#a-full-disk", n.diskFinding()))
 	d.Add("store", n.storeFindings()...)
 	d.Add("mesh", n.addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {

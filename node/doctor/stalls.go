@@ -56,7 +56,7 @@ func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	case p.Leads > 0 && errors.Is(p.PullTrouble.Err, storage.ErrDiskFull):
 		r.Text += "; its commits do not fit on the disk of this node"
 		r.Level, r.Do = api.LevelAct, "free some space here"
-		r.Help = "/-/help/operating#a-full-disk"
+		r.Help = "/-/help/storage#a-full-disk"
 	case api.Seconds(p.StalledIn) >= lagTolerance:
 		r.Text += "; replication is stalled: its commits have not arrived for " + words.Duration(api.Seconds(p.StalledIn))
 		r.Level, r.Do = api.LevelAct, "one of the two nodes must be able to open new connections to the other; see also  erwik network pending"

@@ -42,7 +42,7 @@ func HelpFor(code string, status int) string {
 	case "cross_origin":
 		return "/-/help/proxy"
 	case "disk_full":
-		return "/-/help/operating#a-full-disk"
+		return "/-/help/storage#a-full-disk"
 	case "store_failed", "damaged":
 		return "/-/help/troubleshooting#mend-a-damaged-node"
 	}
