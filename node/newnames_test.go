@@ -98,6 +98,25 @@ func TestSyncedFolderHoldsOtherCapitals(t *testing.T) {
 	o.hana.await("pages/HR/Note", "some words")
 }
 
+func TestSyncedFolderHoldsDuplicatesThatBypassARule(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	o := newOffice(t, Config{Folders: []string{dir}})
+	o.operator.restrict("Pay", "admins", "admins")
+	o.operator.restrict("Budget.xlsx", "admins", "admins")
+	o.root.enter("Pay", "4000")
+	o.root.enter("-/files/Budget.xlsx", "5000")
+	o.root.enter("Chapter", "one")
+	o.operator.await("doctor", "3 files, equal to the wiki")
+	putFiles(t, dir, "Pay 2.md", "4100\n", "Budget copy.xlsx", "5100", "Chapter 2.md", "two\n", "HR 2.md", "beside a closed folder\n")
+	o.hana.await("pages/Chapter%202", "two")
+	o.hana.await("pages/HR%202", "beside a closed folder")
+	o.operator.await("doctor", "a copy of Pay.md, which fewer people may read")
+	o.operator.await("doctor", "a copy of Budget.xlsx, which fewer people may read")
+	o.root.lacks("pages", "Pay 2")
+	o.root.lacks("files", "Budget copy")
+}
+
 func TestNewNameTakesNoLinks(t *testing.T) {
 	const before = "[[Prices]] [[Prices#Tea|tea]] [all](Prices) ![[Prices]] [[Wanted]] `[[Prices]]`"
 	const kept = "[[Shop/Prices|Prices]] [[Shop/Prices#Tea|tea]] [all](../Shop/Prices) ![[Shop/Prices]] [[Wanted]] `[[Prices]]`"

@@ -3,6 +3,7 @@ package folder
 import (
 	"errors"
 	"io/fs"
+	"path"
 
 	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/wiki/page"
@@ -16,6 +17,9 @@ import (
 func (f *Folder) checkStray(c *compared, movedFrom *baseline) error {
 	isPage := func(file string) bool { return f.isOrWasPage(c, file) }
 	what := filesys.DescribeStrayCopy(c.baseline.File, isPage)
+	if what == "" && movedFrom == nil { // checkReaders looks at a file that has moved
+		what = f.describeExposingDuplicate(c)
+	}
 	if what == "" || movedFrom != nil && filesys.DescribeStrayCopy(movedFrom.File, isPage) != "" {
 		return nil
 	}
@@ -24,6 +28,23 @@ func (f *Folder) checkStray(c *compared, movedFrom *baseline) error {
 		advice:    "take from it what the original lacks, and delete it. To sync it, rename it, or add it in the wiki",
 		isRoutine: true,
 	}
+}
+
+// describeExposingDuplicate returns "a copy of Pay.md…" if the file of c has a name such as "Pay 2.md", and more readers than
+// Pay. Otherwise it returns "". Such a name may be a title of its own, so it is refused only where it would bypass a rule.
+func (f *Folder) describeExposingDuplicate(c *compared) string {
+	original := filesys.OriginalOfDuplicate(c.baseline.File)
+	if original == "" {
+		return ""
+	}
+	git, err := f.names.path(original)
+	if err != nil || !f.cfg.Readers.Widens(shownName(git), shownName(c.shown.git)) {
+		return ""
+	}
+	if heads, err := f.cfg.Store.Heads(git); err == nil && len(heads) == 0 { // the rule is that of a folder
+		return ""
+	}
+	return "a copy of " + path.Base(original) + ", which fewer people may read"
 }
 
 // isOrWasPage reports whether the Markdown file called file lies in the folder of c, or has revisions in the wiki. So

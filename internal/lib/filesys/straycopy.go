@@ -31,8 +31,10 @@ var (
 	conflictCopy = regexp.MustCompile(`(?i).(` + syncthingMark + `|` + ownCloudMark + `|` + remarkMark + `)` + endingPattern + `$`)
 	weaklyMarked = regexp.MustCompile(`(?i)^(?:` + weakMarks + `)` + endingPattern + `$`)
 	// nodeMark is the remark in the name of a conflicted copy that a node has written.
-	nodeMark     = regexp.MustCompile(` \(conflicted copy( \d+)?, [^()/]*\)(\.[^./]*)?$`)
-	logseqBackup = regexp.MustCompile(`(^|/)logseq/(bak|version-files)/`)
+	nodeMark = regexp.MustCompile(` \(conflicted copy( \d+)?, [^()/]*\)(\.[^./]*)?$`)
+	// duplicateMark is what iCloud Drive, file managers and browsers add to a name that is taken.
+	duplicateMark = regexp.MustCompile(`(?i)([^/])( \d{1,2}| ?\(\d{1,2}\)|( -)? copy( \d{1,2}| \(\d{1,2}\))?| \(copy( \d{1,2})?\))(\.[^./]+)$`)
+	logseqBackup  = regexp.MustCompile(`(^|/)logseq/(bak|version-files)/`)
 	// unrelated matches what follows ".md" by chance: in the endings .mdx, .mdb and .md5, and in a title such as "README.md tips.md".
 	unrelated = regexp.MustCompile(`(?i)^([xb5]| .*` + endingPattern + `)$`)
 )
@@ -44,6 +46,16 @@ func OriginalOfCopy(file string) string {
 		return ""
 	}
 	return nodeMark.ReplaceAllString(file, "$2")
+}
+
+// OriginalOfDuplicate returns "Pay.md" for paths such as "Pay 2.md" and "Pay copy.md", and "" for others. Ordinary titles have
+// such names too, as "Chapter 2.md" does, so [DescribeStrayCopy] passes them.
+func OriginalOfDuplicate(file string) string {
+	at := duplicateMark.FindStringSubmatchIndex(file)
+	if at == nil {
+		return ""
+	}
+	return file[:at[3]] + path.Ext(file)
 }
 
 // DescribeStrayCopy returns what file looks like, such as "a copy of Pay.md", or "" for an ordinary file. file is a path with

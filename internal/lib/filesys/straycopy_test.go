@@ -28,3 +28,20 @@ func TestDescribe(t *testing.T) {
 		}
 	}
 }
+
+func TestOriginalOfDuplicate(t *testing.T) {
+	for want, files := range map[string][]string{
+		"HR/Pay.md": {
+			"HR/Pay 2.md", "HR/Pay (1).md", "HR/Pay(1).md", "HR/Pay copy.md", "HR/Pay copy 2.md", "HR/Pay - Copy.md", "HR/Pay - Copy (2).md",
+			"HR/Pay (copy).md", "HR/Pay (Copy 2).md",
+		},
+		"Pay 2027.xlsx": {"Pay 2027 2.xlsx"},
+		"":              {"Pay.md", "Pay 2027.md", "Pay2.md", "Pay copyright.md", "Pay 2.old/a", "HR/(1).md"},
+	} {
+		for _, file := range files {
+			if got := OriginalOfDuplicate(file); got != want {
+				t.Errorf("%s: got %q, want %q", file, got, want)
+			}
+		}
+	}
+}
