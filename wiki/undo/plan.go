@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge/blockmerge"
 	"github.com/erwik/erwik/wiki/merge/mergecheck"
@@ -107,12 +110,26 @@ func (u *undo) plan(ctx context.Context, t *task) (err error) {
 			return err
 		}
 	}
+	if names := coAuthorsOf(t.edits); len(names) > 0 && t.wanted != t.present {
+		t.warnings = mergecheck.Add(t.warnings, "it also takes back what was written together with "+words.List(names))
+	}
 	for _, e := range t.edits {
 		if e.renames && t.wanted.live && e.Path == t.back.Path() {
 			t.back, _ = page.NameOfPath(e.From.Path)
 		}
 	}
 	return nil
+}
+
+// coAuthorsOf returns the other writers of the edits that a session has saved. A commit does not say who typed which words.
+func coAuthorsOf(edits []*edit) (names []string) {
+	for _, e := range edits {
+		for _, w := range coedit.MarkOf(e.Commit).CoAuthors {
+			names = append(names, w.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func contentOf(p *page.Page) (content, error) {

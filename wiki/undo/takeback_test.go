@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
@@ -67,6 +68,29 @@ func TestCarriedEdit(t *testing.T) {
 	must(t, err)
 	if a, b := read(t, pages, "A").Text, read(t, pages, "B").Text; string(a) != "y\n" || string(b) != "x\n" {
 		t.Errorf("A has %q, and B has %q", a, b)
+	}
+}
+
+func TestSaveOfASessionNamesItsOtherWriters(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1"})
+	must(t, err)
+	defer store.Close()
+	pages := page.NewService(page.Config{Store: store})
+	play(t, pages, "ann put A x")
+	d := storage.Draft{
+		Kind: storage.KindPage, Path: page.Name("A").Path(), Content: []byte("x\n\nby all\n"), Parents: read(t, pages, "A").Heads,
+		Author: storage.Ident{Name: "bob", Time: time.Now().Unix()},
+	}
+	coedit.Mark{CoAuthors: []coedit.Writer{{Name: "dan"}, {Name: "cy"}}}.Write(&d, "")
+	_, err = store.Save(t.Context(), d)
+	must(t, err)
+	for _, isDryRun := range []bool{true, false} {
+		request := api.UndoRequest{By: "bob", Since: time.Unix(1, 0), DryRun: isDryRun}
+		all, err := undo.Run(t.Context(), store, pages, request, func(_, _ page.Name) error { return nil })
+		must(t, err)
+		if len(all) != 1 || len(all[0].Warnings) != 1 || !strings.HasSuffix(all[0].Warnings[0], "together with cy, dan") {
+			t.Errorf("dry run %t: got %+v, want a warning that names cy and dan", isDryRun, all)
+		}
 	}
 }
 
