@@ -52,3 +52,39 @@ func TestHelpPrintsGuides(t *testing.T) {
 	help("mesh#nothing", 2)
 	help("nosuch", 2)
 }
+
+// TestHelpAnswersQuestions: for what a writer, an admin or a programmer types, the first match is on the page with the answer.
+func TestHelpAnswersQuestions(t *testing.T) {
+	for question, want := range map[string]string{
+		"insert a picture":                           "editor",
+		"restore deleted page":                       "writing",
+		"rename a page":                              "arranging",
+		"make a page private":                        "access",
+		"show a page to somebody without an account": "sharing",
+		"mention a colleague":                        "team",
+		"import from Confluence":                     "import",
+		"invite a user":                              "access",
+		"delete a user":                              "access",
+		"forgot password":                            "access",
+		"restore backup":                             "backup",
+		"how do I add a second node":                 "mesh",
+		"set up https":                               "install",
+		"disk is full":                               "storage",
+		"login with Google":                          "sso",
+		"laptop was stolen":                          "security",
+		"remove a secret from the history":           "security",
+		"run in docker":                              "containers",
+		"save a page with curl":                      "api",
+		"create an API token":                        "access",
+		"clone with git":                             "git",
+		"deploy an app":                              "apps",
+		"publish a message":                          "messaging",
+	} {
+		var out strings.Builder
+		run(t.Context(), append([]string{"help"}, strings.Fields(question)...), func(string) string { return "" }, nil, &out, &out)
+		_, first, _ := strings.Cut(out.String(), "    erwik help ")
+		if page, _, _ := strings.Cut(first, ".md"); page != want {
+			t.Errorf("help %s does not begin with %s.md:\n%.400s", question, want, &out)
+		}
+	}
+}

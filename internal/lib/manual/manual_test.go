@@ -37,7 +37,7 @@ func TestGuidesAndSections(t *testing.T) {
 
 func smallManual() fstest.MapFS {
 	return fstest.MapFS{
-		"README.md":      {Data: []byte("## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
+		"README.md":      {Data: []byte("| forget it | [B](use/b.md#https) |\n## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
 		"use/b.md":       {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
 		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## E-mail\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
 	}
@@ -61,6 +61,7 @@ func TestSearch(t *testing.T) {
 		"how do I reset my password?": "b#a-lost-password a#passwords",
 		"reset lost key":              "b#a-lost-password",
 		"email":                       "a#e-mail",
+		"forget":                      "b#https",
 		"word":                        "",
 		"restic":                      "b#https",
 		"the ?":                       "",

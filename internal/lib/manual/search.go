@@ -51,7 +51,7 @@ type section struct {
 
 // Search returns the sections that have at least half of the words of query, the best first, and whether it has left
 // some out. A word counts more the fewer sections have it, and most in a heading. Among equals, the order is that of
-// the index. There is no index of words: reading the whole manual takes some hundredths of a second.
+// the index. There is no index of words: reading the whole manual takes about a tenth of a second.
 func Search(files fs.FS, query string) (matches []Heading, more bool) {
 	stems := slices.Compact(slices.Sorted(slices.Values(stemsOf(query))))
 	if len(query) > maxQueryBytes || len(stems) == 0 {
@@ -61,6 +61,11 @@ func Search(files fs.FS, query string) (matches []Heading, more bool) {
 	for _, part := range Contents(files) {
 		for _, guide := range part.Guides {
 			sections = append(sections, sectionsOf(files, guide)...)
+		}
+	}
+	for _, task := range Tasks(files) { // the index says in a reader's words what these sections are for
+		if i := slices.IndexFunc(sections, func(s section) bool { return s.Address == task.Address }); i >= 0 {
+			sections[i].heading = slices.Concat(sections[i].heading, stemsOf(task.Aim))
 		}
 	}
 	for _, stem := range stems {
@@ -143,7 +148,8 @@ func stemsOf(text string) (stems []string) {
 func isFiller(word string) bool {
 	switch word {
 	case "an", "and", "are", "as", "at", "be", "by", "can", "do", "does", "for", "from", "has", "have", "how", "if", "in", "into", "is",
-		"it", "its", "my", "of", "on", "or", "set", "that", "the", "to", "up", "was", "what", "when", "where", "which", "why", "with":
+		"it", "its", "my", "of", "on", "or", "set", "that", "the", "to", "up", "was", "what", "when", "where", "which", "who", "why", "with",
+		"without":
 		return true
 	}
 	return false
