@@ -140,6 +140,7 @@ type RestoreOptions struct {
 
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
+	// A copy with a new key keeps the credit charges, but leaves unsent notifications to the original.
 	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
 	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}}, storage.State{Name: backupDirState})
 	if o.EndLogins {

@@ -79,6 +79,7 @@ func (s Survey) Latest(ctx context.Context) Report {
 
 // Spend marks a code as used on all nodes that respond, and reports whether none of them knew it. Of two nodes
 // that spend a code at once, at most one succeeds: each node tells all but the first that it is spent.
+// Backups lack the journal, so a restored node takes a code that was used since then, until it reaches another node.
 func (s Survey) Spend(ctx context.Context, id string) bool {
 	replies := s.askAll(context.WithoutCancel(ctx), request{Spend: id}) // a client must not cut the survey short
 	return !slices.ContainsFunc(replies, func(r reply) bool { return r.Spent })

@@ -58,7 +58,8 @@ func shownAgent(agent string) string {
 	}, fmt.Sprintf("%.*s", maxAgent, agent))
 }
 
-// List asks all nodes for the valid logins of a user, and marks that of the request.
+// List asks all nodes for the valid logins of a user, and marks that of the request. It includes those that the idle
+// timeout has ended, because only the browser stores their last use.
 func (svc *Service) List(r *http.Request, name string) (api.Logins, error) {
 	user, err := svc.findUser(name)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 const renewalsPerLifetime = 4
 
 // needsRenewal reports whether a login should store that the provider still claims a user's groups.
+// Without a lifetime only changes are stored, so people may have to log in again when one is first set.
 func needsRenewal(s *directory.State, u directory.User, now time.Time) bool {
 	age := now.Sub(time.Unix(u.ClaimedAt, 0)).Abs() // the clock of another node may have been ahead
 	lifetime := s.Settings.GroupLifetime

@@ -80,7 +80,8 @@ func (b *biller) meterOf(host string) *meter {
 	return b.meters[host]
 }
 
-// unfunded reports whether the ledger last said that a wiki's owner has no credits, or no account.
+// unfunded reports whether the ledger last said that a wiki's owner has no credits, or no account. The answer is kept only
+// in memory, so after a restart of the farm an unpaid wiki can save until the ledger responds.
 func (b *biller) unfunded(ctx context.Context, s Settings) bool {
 	if b.Ledger == nil || s.Owner == "" {
 		return false

@@ -175,7 +175,8 @@ func (l *lateSearch) visitPush(r storage.Revision) error {
 // takesAll reports whether a whole page or file goes.
 func (s *Selection) takesAll() bool { return s.Kind == api.ErasePage || s.Kind == api.EraseFile }
 
-// followEdits deals with the edits that were made on erased revisions.
+// followEdits deals with the edits that were made on erased revisions. They go with a whole page or file, are merged
+// into the cleaned page after the erasure of a revision, lose an erased text, and stay after "erase deleted".
 func (l *lateSearch) followEdits(ctx context.Context) error {
 	slices.SortFunc(l.edits, func(a, b storage.Revision) int { return cmp.Compare(a.Arrival, b.Arrival) })
 	switch {
