@@ -43,6 +43,7 @@ func (q *Quorum) votingSite(voting []storage.NodeID) (site string, successor sto
 		}
 		return 2
 	}
+	// Among sites of equal size, that of the leader keeps the voters.
 	successor = slices.MinFunc(members, func(a, b storage.NodeID) int {
 		return cmp.Or(cmp.Compare(sizes[sites[b]], sizes[sites[a]]), cmp.Compare(changes(a), changes(b)), a.Compare(b))
 	})

@@ -47,6 +47,7 @@ func (f *Folder) recognise(root *os.Root) (m *marker, foreign bool, err error) {
 	if foreign && m.Closed {
 		return nil, false, &holdError{api.HoldOtherWiki, "it belongs to a wiki with closed pages, and this node does not have that wiki", whole}
 	}
+	// A node that joins syncs the folder of another, open wiki only once its own wiki has pages.
 	if foreign && f.cfg.Joins && f.cfg.Store.Stats().Pages == 0 {
 		return nil, false, &holdError{api.HoldOtherWiki, "it belongs to a wiki that this node does not have, and it has joined only empty nodes", nil}
 	}

@@ -62,6 +62,7 @@ func (f Folder) original(deletion storage.Revision) storage.Revision {
 // standing returns a wanted deletion of each page and file that the caller may restore.
 func (f Folder) standing(wanted func(storage.Revision) bool) (all []storage.Revision, err error) {
 	err = f.walk(func(name string, p storage.PathHeads) error {
+		// A name under which somebody has saved since is skipped.
 		if isLive(p.Heads) || !f.Wiki.Readers.MayWrite(name) {
 			return nil
 		}

@@ -44,6 +44,7 @@ func (s source) app() (d Detection, found bool, err error) {
 
 func (s source) procfile() (d Detection, err error) {
 	d.Start, d.Release = s.procfileLine("web"), s.procfileLine("release")
+	// The line worker: counts neither beside web:, nor for a service that takes calls.
 	if worker := s.procfileLine("worker"); d.Start == "" && worker != "" && !s.Calls {
 		d.Start, d.Worker = worker, true
 	}

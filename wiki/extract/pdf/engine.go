@@ -1,6 +1,7 @@
 // Package pdf reads PDFs with PDFium, which runs as WebAssembly without any file
 // system. Each document gets a fresh instance, so that it cannot reach the text
 // of another. Nothing here limits time: the caller must be able to kill the process.
+// A 32-bit machine reads only two or three pages a second, so a book may run out of time there.
 package pdf
 
 import (

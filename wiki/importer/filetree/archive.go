@@ -88,6 +88,7 @@ func (a *archive) read(content io.ReaderAt, size int64, depth int) ([]*zip.File,
 		return nil, err
 	}
 	files := a.regularFiles(r.File)
+	// An archive of nothing but archives is unpacked further. Among other files, a zip file stays an attachment.
 	isWrapper := !slices.ContainsFunc(files, func(f *zip.File) bool { return !IsArchive(f.Name) && !isSystemFile(f.Name) })
 	var all []*zip.File
 	for _, f := range files {

@@ -293,6 +293,7 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 		title, text = text, ""
 	}
 	shown := ""
+	// A component that is another page is embedded, and one with an address becomes a link or a picture.
 	switch name := m.partials[start[2]]; {
 	case name != "":
 		shown = "![[" + markdown.WikiTarget(name) + "]]"
@@ -305,6 +306,7 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	case text == "" && (empty || strings.HasPrefix(m.rest, "</"+start[2]+">")):
 		m.dropped++
 		if m.inSentence() {
+			// An empty component leaves its name, or the sentence would have a gap.
 			m.out.WriteString(`\[` + mdtext.Escape(start[2]) + "]")
 		}
 	}

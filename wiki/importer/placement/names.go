@@ -46,6 +46,7 @@ func asTitle(realName, stored string) string {
 	case title == "":
 		return ""
 	case page.IsPageFile(title):
+		// Only pages may end in .md.
 		title += ".txt"
 	case path.Ext(title) == "", page.FileName(stored).IsImage() && !page.FileName(title).IsImage():
 		title += path.Ext(stored)

@@ -43,6 +43,7 @@ function startWriting(form, before, closed) {
 
   function textToSave() {
     const text = editor.text();
+    // Only this script ends a page with a newline, unless it lacked one before. The node adds none.
     return endsLines && text !== "" && !text.endsWith("\n") ? text + "\n" : text;
   }
 

@@ -83,6 +83,7 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	if c.Flags().Changed("data") {
 		o.RuleFlags = " --data " + words.Quote(cli.DataOf(c))
 	}
+	// --author replaces the authors that an export has recorded, but ERWIK_AUTHOR does not.
 	o.AuthorWins = c.Flags().Changed("author")
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
