@@ -174,7 +174,7 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 	notes.await(t, "^200 .*Remote-User: theirs", "", "Remote-User", "theirs")
 	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0")
 	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann", "--unset-env", "BIND")
-	n.WantRefusal("could go round the login", "rollback", "notes")
+	n.WantRefusal("listens on all addresses, so whoever", "rollback", "notes")
 	n.MustOperate("redeploy", "notes", "--allow", "users", "--memory", "200MiB")
 	n.WantRefusal("the earlier --allow still holds", "redeploy", "notes", "--allow", "ann", "--command", "exit 1")
 	n.MustOperate("redeploy", "notes", "--allow", "ann", "--memory", "300MiB")
@@ -186,10 +186,26 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 
 	n.Administer("user", "set", "ann", "--name", "anna")
 	newAnn := addEditor(n, "ann")
-	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0", "--yes")
+	n.WantRefusal("add --open-port", "redeploy", "notes", "--env", "BIND=0.0.0.0", "--yes")
+	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0", "--open-port")
 	notes.await(t, "^200 .*Remote-User: anna", "", "Authorization", ann)
 	notes.await(t, "^403 ", "", "Authorization", newAnn)
 	n.MustOperate("redeploy", "notes") // the open port stays accepted
+}
+
+// A trial has an empty volume, so only a real start shows the port of an app that keeps its settings there.
+func TestOpenPortIsFoundAfterTheTrial(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	ann := addEditor(n, "ann")
+	const opensLater = `if test -e "$DATA_DIR/set-up"; then export BIND=0.0.0.0; fi; touch "$DATA_DIR/set-up"; exec python3 app.py`
+	n.MustOperate(harness.RunReporter(t, "forge", "--host", "forge."+harness.Domain, "--volume", "--command", opensLater)...)
+	forge := doorByName(n, "forge")
+	forge.await(t, "^200 .*Remote-User: ann", "", "Authorization", ann)
+
+	n.WantRefusal("listens on all addresses, so whoever", "redeploy", "forge")
+	n.MustOperate("redeploy", "forge", "--open-port")
+	forge.await(t, "^200 .*Remote-User: ann", "", "Authorization", ann)
 }
 
 func TestListOfAnAppOutlastsItsVersions(t *testing.T) {

@@ -47,7 +47,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 		case err == nil && a.Occupied:
 			occupied = append(occupied, h.id)
 		case err == nil || a.Faulty:
-			v.Exposed, v.OpenPort = a.Exposed, a.OpenPort
+			v.Exposed = a.Exposed
 			if len(q.Ports) > 0 {
 				v.FreeHost = p.ID
 			}
@@ -81,7 +81,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, q request, report progress) (
 			return reply{Faulty: !errors.Is(err, ErrDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
-	a := reply{Exposed: v.Exposed, OpenPort: v.OpenPort}
+	a := reply{Exposed: v.Exposed}
 	var err error
 	switch {
 	case q.NoTrial:
@@ -117,18 +117,17 @@ func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
 			i.end(errors.New("it is still starting"))
 		}
 	})
-	a.Exposed, a.OpenPort = i.v.Exposed, i.v.OpenPort
+	a.Exposed = i.v.Exposed
 	err = i.run(func() error {
 		err := i.examine()
-		a.OpenPort = err == nil && i.hasOpenPort()
 		a.Probes = err == nil && i.takesProbes()
 		a.Exposed = i.guest.UsesExposed()
 		return err
 	})
-	a.Untried = err != nil && i.v.ReleaseID != ""
+	a.Untried = err != nil && i.v.ReleaseID != "" && !errors.Is(err, errOpenPort)
 	switch refused := clip(i.guard.FirstRefusal(), maxReason); {
 	case err == nil:
-	case errors.Is(err, driver.ErrHidesImage):
+	case errors.Is(err, driver.ErrHidesImage), errors.Is(err, errOpenPort):
 		a.Faulty = true
 		return a, err
 	case refused != "" && ctx.Err() == nil:
@@ -157,15 +156,6 @@ func (i *instance) examine() error {
 	}
 	i.warnOfStrayFiles("its start")
 	return nil
-}
-
-// hasOpenPort reports whether callers can bypass the gateway, and warns of that. For an app, see [checkPortClosed].
-func (i *instance) hasOpenPort() bool {
-	isOpen := i.v.Plan.Driver == driver.Process && i.guest.ListensOnAllAddresses(i.ctx)
-	if isOpen {
-		i.log.note("warning: it listens on all addresses, not only on $HOST, so callers can bypass the gateway unless a firewall stops them")
-	}
-	return isOpen
 }
 
 // build sets the product of a version.

@@ -110,9 +110,6 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	hint = "" // the plan works
-	if err := checkPortClosed(old, v, o.confirmed); err != nil {
-		return nil, err
-	}
 	if err := completeLayout(ctx, r, v, report); err != nil {
 		return nil, err
 	}
@@ -193,7 +190,6 @@ func (v *version) follow(old deployment, o order) {
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
 		return
 	}
-	v.OpenPort = old.Current.OpenPort                                      // unless a trial shows otherwise
 	v.Defaults = old.Current.Defaults                                      // NODE_ENV may choose its database
 	v.Exposed = old.Current.Exposed || v.Exposed && old.Current.isWorker() // its trial has shown no port
 	if o.again || o.polled {

@@ -181,7 +181,9 @@ func (i *instance) run(use func() error) (err error) {
 			close(healthy)
 			watching.Go(i.watchMounts)
 			watching.Go(i.watchFiles)
-			err = use()
+			if err = i.checkPort(); err == nil {
+				err = use()
+			}
 		}
 		i.end(err)
 		return err

@@ -2,6 +2,7 @@ package runtime
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/services/runtime/driver"
 )
 
 // This file has what differs for an app: a service with a name of its own, which only the wiki's users may call.
@@ -148,26 +150,23 @@ func (r *Runtime) warnOfKeptAllow(wanted *spec, report progress) {
 	}
 }
 
-// checkPortClosed refuses an app whose trial has shown that callers can go round the login, unless that is confirmed, or
-// was for the current version.
-func checkPortClosed(old deployment, v *version, isConfirmed bool) error {
-	wasAccepted := old.Current != nil && old.Current.Spec.isApp() && old.Current.OpenPort
-	if !v.Spec.isApp() || !v.OpenPort || isConfirmed || wasAccepted {
-		return nil
-	}
-	return api.Refuse(http.StatusConflict, "confirm", "if a firewall closes the other ports of all hosts: "+toGoAhead,
-		"%s listens on all addresses, so whoever reaches its port needs no login, and can send it any user's name; let it listen on $HOST, which is 127.0.0.1",
-		v.Spec.Name)
-}
+var errOpenPort = errors.New("it listens on all addresses, so whoever reaches its port needs no login, and can send it any user's name; " +
+	"let it listen on $HOST, which is 127.0.0.1, or add --open-port if a firewall closes the other ports of all hosts")
 
-// checkWayBack refuses a rollback from an app to a version with an open port that nobody has accepted for an app.
-func (d deployment) checkWayBack() error {
-	wasAccepted := d.Current.OpenPort || d.Previous.Spec.isApp()
-	if !d.Current.Spec.isApp() || !d.Previous.OpenPort || wasAccepted {
+// checkPort ends an app whose callers can go round the login. It runs at each start: a version may get no trial, or
+// find its address on its volume.
+func (i *instance) checkPort() error {
+	s := &i.v.Spec
+	isRefused := s.isApp() && !s.OpenPort
+	matters := i.v.Plan.Driver == driver.Process && (isRefused || i.onTrial)
+	if !matters || !i.guest.ListensOnAllAddresses(i.ctx) {
 		return nil
 	}
-	return api.Refuse(http.StatusConflict, "open_port", "deploy its source with erwik run, and --yes if a firewall closes that port",
-		"%s listens on all addresses, so callers could go round the login", d.Previous.ID)
+	if isRefused {
+		return errOpenPort
+	}
+	i.log.note("warning: it listens on all addresses, not only on $HOST, so callers can bypass the gateway unless a firewall stops them")
+	return nil
 }
 
 // withLoginOf returns a version to go back to, with the login of the current one if its own would admit anybody else.
@@ -180,5 +179,6 @@ func (v *version) withLoginOf(current *version, report progress) *version {
 	report.printf("note: a rollback admits nobody new, so %s keeps --host and --allow of %s", v.ID, current.ID)
 	kept := *v
 	kept.Spec.External, kept.Spec.Hosts, kept.Spec.Allow, kept.Spec.Allowed = false, now.Hosts, now.Allow, now.Allowed
+	kept.Spec.OpenPort = now.OpenPort
 	return &kept
 }

@@ -86,10 +86,9 @@ type reply struct {
 	Found    bool          `json:"found,omitempty"` // the answer to a question
 	Instance string        `json:"instance,omitempty"`
 	Lines    []api.LogLine `json:"lines,omitempty"`
-	Untried  bool          `json:"untried,omitempty"`   // a version with a release step has failed its trial
-	Probes   bool          `json:"probes,omitempty"`    // see [version.Probes]
-	Exposed  bool          `json:"exposed,omitempty"`   // see [version.Exposed]
-	OpenPort bool          `json:"open_port,omitempty"` // see [version.OpenPort]
+	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
+	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
+	Exposed  bool          `json:"exposed,omitempty"` // see [version.Exposed]
 	Stray    driver.Fate   `json:"stray,omitzero"`
 	Ports    []int         `json:"ports,omitempty"`
 	Layout   driver.Layout `json:"layout,omitempty"`

@@ -87,8 +87,6 @@ type version struct {
 	Layout driver.Layout `json:"layout,omitzero"`
 	// Exposed lets the calls of a container go to a port that its image exposes. A trial on $PORT clears it for good.
 	Exposed bool `json:"exposed,omitempty"`
-	// OpenPort says that a process has listened on all addresses, in the last trial of its service.
-	OpenPort bool `json:"open_port,omitempty"`
 	// FreeHost is the ID of a host on which the ports of the previous version's sidecars were free.
 	FreeHost string `json:"free_host,omitempty"`
 }

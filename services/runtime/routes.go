@@ -20,7 +20,7 @@ import (
 func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
-	confirm := route.String("confirm", "true accepts a release step after a failed trial, a dropped mount, a volume that hides an image's files, an app that loses its login or has an open port, and the loss of files that cannot move to the volume.")
+	confirm := route.String("confirm", "true accepts a release step after a failed trial, a dropped mount, a volume that hides an image's files, an app that loses its login, and the loss of files that cannot move to the volume.")
 	return append(volumeAPI{r}.routes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: authz.Read, Handler: route.Returns(r.list),
@@ -194,9 +194,6 @@ func (r *Runtime) rollback(c route.Call) error {
 	}
 	if d.Previous == nil || d.Previous.check() != nil {
 		return api.Refuse(http.StatusConflict, "no_previous_version", "deploy one with erwik run", "the service has no previous version")
-	}
-	if err := d.checkWayBack(); err != nil {
-		return err
 	}
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}

@@ -78,7 +78,7 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 }
 
 // deployRisks is the meaning of --yes for run and redeploy.
-const deployRisks = "accept a release step after a failed trial, a dropped mount, a volume that hides an image's files, and an app that loses its login or has an open port"
+const deployRisks = "accept a release step after a failed trial, a dropped mount, a volume that hides an image's files, and an app that loses its login"
 
 // deploy posts a change to a deployed service, such as a new version, to the API path, and prints its progress until it
 // is done. If the node asks for confirmation and --yes is not set, the user is prompted at the terminal.
