@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"maps"
+	"runtime"
 	"runtime/debug"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 
 // samples yields the metrics of all parts but the wiki, which has its own.
 func (n *Node) samples(yield func(metrics.Sample)) {
+	yield(allocationSample())
 	meshSamples(n.member, yield)
 	diskSamples(n.store, yield)
 	n.space.Samples(yield)
@@ -31,6 +33,16 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 	}
 	if n.certificate != nil {
 		certificateSamples(n.certificate.Expiry(), yield)
+	}
+}
+
+// allocationSample returns the bytes that the process has allocated. Unlike CPU time, they do not depend on the machine's load.
+func allocationSample() metrics.Sample {
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return metrics.Sample{
+		Name: "erwik_allocated_bytes_total", Help: "Memory that the process has allocated, also what it has freed since.",
+		Counter: true, Value: float64(stats.TotalAlloc),
 	}
 }
 

@@ -47,7 +47,11 @@ func (o *operator) send(method, path, body string) (response []byte) {
 }
 
 func sendWithToken(address, token, method, path, body string) (status int, response []byte, err error) {
-	r, err := http.NewRequest(method, "http://"+address+"/-/api/v1/"+path, strings.NewReader(body))
+	return sendTo(address, token, method, "/-/api/v1/"+path, body)
+}
+
+func sendTo(address, token, method, path, body string) (status int, response []byte, err error) {
+	r, err := http.NewRequest(method, "http://"+address+path, strings.NewReader(body))
 	if err != nil {
 		return 0, nil, err
 	}

@@ -20,7 +20,7 @@ import (
 
 const (
 	answersPages = 14_000
-	// A call is repeated until it has cost leastCPU, since the system counts that in steps of 10 ms.
+	// A call is repeated until it has cost leastCPU, so that its share of collections counts.
 	leastCPU   = 300 * time.Millisecond
 	maxRepeats = 500
 	// afterCall is how long a node gets to collect the garbage of a call.

@@ -3,11 +3,9 @@
 package main
 
 import (
-	"fmt"
-	"os"
-	"strconv"
-	"strings"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // A process is idle once it has used less than idleShare of a core for idleFor, which is longer than
@@ -21,14 +19,12 @@ const (
 
 // processor returns how long the process has used a core.
 func (p *process) processor() time.Duration {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
-	if err != nil {
+	const scheduledTime = 2 // with the inverted ID, it names the clock of a process, as clock_getcpuclockid(3) does
+	var used unix.Timespec
+	if err := unix.ClockGettime(int32(^p.cmd.Process.Pid<<3|scheduledTime), &used); err != nil {
 		return 0
 	}
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	user, _ := strconv.Atoi(fields[11])
-	system, _ := strconv.Atoi(fields[12])
-	return time.Duration(user+system) * 10 * time.Millisecond
+	return time.Duration(used.Nano())
 }
 
 // rest waits until the process is idle, or for maxBusy.

@@ -50,7 +50,7 @@ func (b *bench) folder() error {
 	if err != nil {
 		return err
 	}
-	b.add(guardedCost("idle CPU with such a folder, share of one core", loads[0].percent, loads[1].percent, "%").inPlaceOf("≤ 0.44 × 0.3.0"))
+	b.add(guardedCost("idle CPU with such a folder, share of one core", loads[0].percent, loads[1].percent, "%"))
 	b.add(row{"the same on a node that joined", loads[2].percent, "%", lastRelease, loads[3].percent, target{}})
 	return nil
 }

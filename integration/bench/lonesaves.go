@@ -34,7 +34,7 @@ type loneMesh struct {
 }
 
 func (b *bench) loneSaves() error {
-	release, err := b.atCommit(eagerCommit)
+	release, err := b.released()
 	if err != nil {
 		return err
 	}
@@ -47,8 +47,8 @@ func (b *bench) loneSaves() error {
 	var rows []row
 	err = repeatUntilClear(b.rounds, round, func() bool {
 		rows = []row{
-			{"a receiver's CPU for saves 2 s apart", median(now.receiver), "ms", eager, median(before.receiver), atMost(0.55)},
-			{"the saving node's CPU for them", median(now.saver), "ms", eager, median(before.saver), atMost(0.8)},
+			guardedCost("a receiver's CPU for saves 2 s apart", median(now.receiver), median(before.receiver), "ms"),
+			guardedCost("the saving node's CPU for them", median(now.saver), median(before.saver), "ms"),
 			{work: "the first search after 20 such saves", figure: median(now.search), unit: "ms", target: atMost(150)},
 		}
 		return areMet(rows)

@@ -31,9 +31,13 @@ type bench struct {
 	length     time.Duration
 	missed     int
 	corpus     string                // "": input is generated
+	wiki       string                // the pages of the part sweep; "": copies of the notes
+	match      string                // chooses the calls of the part sweep
+	sweepFile  string                // gets the cost of each call of the part sweep
 	part       string                // the name of the running one
 	headlines  [headlineCount]string // rows, in Markdown
 	rows       strings.Builder       // of the running part, in Markdown
+	text       strings.Builder       // below those rows
 	sections   strings.Builder       // of the finished parts
 
 	generatorCore   int // on which generators of load run; -1: all
@@ -59,6 +63,9 @@ func main() {
 	flag.StringVar(&b.base, "base", "", "the binary that -only quick compares with")
 	flag.IntVar(&b.rounds, "rounds", 3, "alternating rounds of each comparison")
 	flag.IntVar(&b.pages, "pages", 400_000, "to which -only growth grows a wiki")
+	flag.StringVar(&b.wiki, "wiki", "", "folder of Markdown files on which -only sweep runs, in place of the notes")
+	flag.StringVar(&b.sweepFile, "calls", "", "file that gets the costs of all calls of the sweep, as CSV")
+	flag.StringVar(&b.match, "match", "", "regular expression that chooses calls of the sweep by their names")
 	flag.DurationVar(&b.length, "length", time.Second, "of one round")
 	flag.StringVar(&only, "only", "", "comma-separated parts to run instead of the usual ones")
 	flag.StringVar(&out, "out", "", "file that gets the figures as a table of Markdown")

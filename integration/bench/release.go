@@ -15,31 +15,17 @@ const (
 	lastReleaseCommit = "3922c293"
 )
 
-// eager is the last release that indexed each save at once. The targets for derived data keep it.
-const (
-	eager       = "0.7.0"
-	eagerCommit = "df45e76c"
-)
-
-// withoutProperties is the last release that kept no properties of pages. The targets for their cost keep it.
-const (
-	withoutProperties       = "0.7.0"
-	withoutPropertiesCommit = "df45e76c"
-)
-
-func (b *bench) released() (*bench, error) { return b.atCommit(lastReleaseCommit) }
-
-// atCommit returns a bench whose nodes run a release, in the same folder. The first call on a machine
+// released returns a bench whose nodes run the last release, in the same folder. The first call on a machine
 // builds it from the history of this repository, where the compatibility tests keep it too.
-func (b *bench) atCommit(commit string) (*bench, error) {
+func (b *bench) released() (*bench, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return nil, err
 	}
-	binary := filepath.Join(cache, "erwik-tests", "releases", commit+"-"+runtime.Version())
+	binary := filepath.Join(cache, "erwik-tests", "releases", lastReleaseCommit+"-"+runtime.Version())
 	if _, err := os.Stat(binary); err != nil {
-		if err := buildRelease(binary, commit); err != nil {
-			return nil, fmt.Errorf("build %s: %w", commit, err)
+		if err := buildRelease(binary, lastReleaseCommit); err != nil {
+			return nil, fmt.Errorf("build %s: %w", lastRelease, err)
 		}
 	}
 	return &bench{erwik: binary, dir: b.dir, rounds: b.rounds, length: b.length, corpus: b.corpus, generatorCore: -1}, nil

@@ -58,8 +58,8 @@ func (b *bench) replication() error {
 	for i, cost := range ours.results {
 		fmt.Printf("ms for each save %.3g, with %s %.3g\n", cost, lastRelease, released.results[i])
 	}
-	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms").inPlaceOf("≤ 0.33 × 0.3.0"))
-	b.add(guardedCost("the same, until it is idle", now.untilIdle, before.untilIdle, "ms").inPlaceOf("≤ 0.7 × 0.4.0"))
+	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms"))
+	b.add(guardedCost("the same, until it is idle", now.untilIdle, before.untilIdle, "ms"))
 	b.add(guardedCost("the same for saves that arrive one by one", now.live, before.live, "ms"))
 	return nil
 }

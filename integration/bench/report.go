@@ -41,6 +41,12 @@ func (b *bench) add(r row) {
 	b.headlines[at] = fmt.Sprintf("%s [%s](#%[2]s) |\n", strings.TrimSpace(line), b.part)
 }
 
+// addText prints a paragraph of Markdown, and puts it below the rows of the running part.
+func (b *bench) addText(text string) {
+	fmt.Print("\n" + text)
+	b.text.WriteString("\n" + text)
+}
+
 // bar adds a row without a peer.
 func (b *bench) bar(work string, figure, bound float64, unit string, isMinimum bool) {
 	t := atMost(bound)
@@ -65,6 +71,8 @@ func (b *bench) endSection(p part, failed bool) {
 	if b.rows.Len() > 0 {
 		fmt.Fprintf(&b.sections, "\n| work | figure | peer or limit | ratio | target or guard |\n|---|--:|---|--:|---|\n%s", &b.rows)
 	}
+	b.sections.WriteString(b.text.String())
+	b.text.Reset()
 	if failed {
 		b.sections.WriteString("\n**This part failed, so rows are missing.**\n")
 	}

@@ -68,7 +68,7 @@ func (b *bench) start() error {
 	err = repeatUntilClear(2*b.rounds, inTurns(now, before), func() bool {
 		restart = summarizeStarts(now.results)
 		old := summarizeStarts(before.results)
-		cpu = guardedCost("restart with 22,600 pages, CPU", restart.cpu.Seconds(), old.cpu.Seconds(), "s").inPlaceOf("≤ 0.5 × 0.4.0")
+		cpu = guardedCost("restart with 22,600 pages, CPU", restart.cpu.Seconds(), old.cpu.Seconds(), "s")
 		return areMet([]row{cpu})
 	})
 	if err != nil {

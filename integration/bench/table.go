@@ -32,6 +32,7 @@ func (b *bench) parts() []part {
 		{name: "start", run: b.start, method: startMethod},
 		{name: "work", run: b.work, method: workMethod},
 		{name: "answers", run: answersBench{b}.measure, method: answersMethod},
+		{name: "sweep", run: sweepBench{b}.measure, method: sweepMethod, needs: []string{"git"}},
 		{name: "register", run: b.register, method: registerMethod},
 		{name: "saves", run: savesBench{b}.saves, method: savesMethod},
 		{name: "merge", run: mergeBench{b}.measure, method: mergeMethod},

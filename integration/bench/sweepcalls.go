@@ -1,0 +1,248 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/node"
+)
+
+// sweepCall is one way to call a route, a tool or a command.
+type sweepCall struct {
+	source string // the route, tool or command, as the samples name it
+	detail string // how this call differs from the others of its source
+	before []step // run by the operator, and not timed
+	do     step
+	skip   string // why the sweep does not make the call
+	// isChange puts the call after all that only read, since it leaves work to the node.
+	isChange bool
+}
+
+func (c sweepCall) String() string { return strings.TrimSpace(c.source + " " + c.detail) }
+
+// sweepCalls returns the calls of all routes, tools and commands. Where [sweepSamples] has none for a source,
+// its arguments are chosen by their names.
+func (b sweepBench) sweepCalls(w *sweepWiki) ([]sweepCall, error) {
+	routes, err := b.routeCalls()
+	if err != nil {
+		return nil, err
+	}
+	tools, err := toolCalls(w)
+	if err != nil {
+		return nil, err
+	}
+	commands, err := b.commandCalls(nil)
+	if err != nil {
+		return nil, err
+	}
+	calls, err := withSamples(slices.Concat(routes, tools, commands), sweepSamples())
+	if err != nil {
+		return nil, err
+	}
+	changes := slices.DeleteFunc(slices.Clone(calls), func(c sweepCall) bool { return !c.isChange })
+	reads := slices.DeleteFunc(calls, func(c sweepCall) bool { return c.isChange })
+	return slices.Concat(reads, changes, otherCalls()), nil
+}
+
+// withSamples adds samples to the calls of their source. A sample replaces the call that has its detail.
+func withSamples(calls, samples []sweepCall) ([]sweepCall, error) {
+	for _, sample := range samples {
+		at := slices.IndexFunc(calls, func(c sweepCall) bool { return c.source == sample.source })
+		if at < 0 {
+			return nil, fmt.Errorf("there is a sample of %q, but no such route, tool or command", sample.source)
+		}
+		sample.isChange = calls[at].isChange
+		if same := slices.IndexFunc(calls, func(c sweepCall) bool { return c.String() == sample.String() }); same >= 0 {
+			calls[same] = sample
+		} else {
+			calls = slices.Insert(calls, at+1, sample)
+		}
+	}
+	return calls, nil
+}
+
+// withScratch returns a call that changes something, after the page $PAGE and the file $FILE have been made for it.
+func withScratch(source string, do step) sweepCall {
+	return sweepCall{source: source, do: do, isChange: true, before: []step{
+		request(`PUT ~pages/$PAGE {"text": "A page."}`),
+		request("PUT /-/files/$FILE A file."),
+	}}
+}
+
+// routeCalls reads the route table of a node that it starts in this process.
+func (b sweepBench) routeCalls() (calls []sweepCall, err error) {
+	n, err := node.Start(node.Config{Listen: "127.0.0.1:0", Data: filepath.Join(b.dir, "routes"), Name: "routes"})
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range n.Routes() {
+		calls = append(calls, callsOf(r)...)
+	}
+	return calls, n.Close()
+}
+
+var (
+	pathVariable = regexp.MustCompile(`\{(\w+)(?::([^}]*))?\}`)
+	wordChoices  = regexp.MustCompile(`^[a-z_]+(\|[a-z_]+)+$`)
+)
+
+// callsOf returns one call of a route for each word that its path allows, and for a GET one more for each query parameter.
+func callsOf(r route.Route) (calls []sweepCall) {
+	path := strings.Replace(r.Path, route.V1, "~", 1)
+	for _, variable := range pathVariable.FindAllStringSubmatch(path, -1) {
+		if wordChoices.MatchString(variable[2]) {
+			for word := range strings.SplitSeq(variable[2], "|") {
+				chosen := r
+				chosen.Path = strings.Replace(r.Path, variable[0], word, 1)
+				calls = append(calls, callsOf(chosen)...)
+			}
+			return calls
+		}
+	}
+	source := r.Method + " " + pathVariable.ReplaceAllStringFunc(path, shortVariable)
+	isChange := !slices.Contains([]string{http.MethodGet, http.MethodOptions, route.MethodPropfind}, r.Method)
+	values := sampleValues(isChange)
+	line := r.Method + " " + pathVariable.ReplaceAllStringFunc(path, func(variable string) string {
+		name := pathVariable.FindStringSubmatch(variable)[1]
+		return cmp.Or(values[name], name)
+	})
+	if isChange {
+		return []sweepCall{withScratch(source, request(line+queryOf(r, values)+" "+bodyOf(r, values)))}
+	}
+	calls = []sweepCall{{source: source, do: request(line, "Depth: 1")}}
+	for _, p := range r.Query {
+		if value, isKnown := values[p.Name]; isKnown {
+			query := "?" + p.Name + "=" + value
+			calls = append(calls, sweepCall{source: source, detail: query, do: request(line + query)})
+		}
+	}
+	return calls
+}
+
+// shortVariable drops the pattern of a path variable, except for an extension at its end.
+func shortVariable(variable string) string {
+	parts := pathVariable.FindStringSubmatch(variable)
+	if _, extension, found := strings.Cut(parts[2], `\.`); found {
+		return "{" + parts[1] + "}." + extension
+	}
+	return "{" + parts[1] + "}"
+}
+
+// queryOf returns all query parameters of a route that have a sample value.
+func queryOf(r route.Route, values map[string]string) string {
+	var pairs []string
+	for _, p := range r.Query {
+		if value, isKnown := values[p.Name]; isKnown {
+			pairs = append(pairs, p.Name+"="+value)
+		}
+	}
+	return "?" + strings.Join(pairs, "&")
+}
+
+// bodyOf returns the JSON request of a route, with each text field that has a sample value, or else a short text.
+func bodyOf(r route.Route, values map[string]string) string {
+	if len(r.Handler.Request) == 0 {
+		return ""
+	}
+	request := r.Handler.Request[0].Type
+	if request == nil || request.Kind() != reflect.Struct {
+		return "text=$N"
+	}
+	var names []string
+	for _, field := range reflect.VisibleFields(request) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if field.Type == reflect.TypeFor[string]() || field.Type == reflect.TypeFor[*string]() {
+			names = append(names, name)
+		}
+	}
+	return objectOf(names, values)
+}
+
+// objectOf returns a JSON object with those names that have a sample value.
+func objectOf(names []string, values map[string]string) string {
+	var fields []string
+	for _, name := range names {
+		if value, isKnown := values[name]; isKnown {
+			fields = append(fields, fmt.Sprintf("%q: %q", name, value))
+		}
+	}
+	return "{" + strings.Join(fields, ", ") + "}"
+}
+
+// toolCalls asks a node for the tools of agents.
+func toolCalls(w *sweepWiki) (calls []sweepCall, err error) {
+	var list struct {
+		Tools []struct {
+			Name        string
+			InputSchema struct{ Required []string }
+			Annotations struct{ ReadOnlyHint bool }
+		}
+	}
+	if err := w.callMCP(w.tokens["ada"], "tools/list", "{}", &list); err != nil {
+		return nil, err
+	}
+	for _, t := range list.Tools {
+		isChange := !t.Annotations.ReadOnlyHint
+		call := sweepCall{source: "tool " + t.Name, do: tool(t.Name, objectOf(t.InputSchema.Required, sampleValues(isChange)))}
+		if isChange {
+			call = withScratch(call.source, call.do)
+		}
+		calls = append(calls, call)
+	}
+	return calls, nil
+}
+
+// commandCalls returns a call of each command below some words, as the completion of the shell and the help tell them.
+func (b sweepBench) commandCalls(words []string) (calls []sweepCall, err error) {
+	help, err := exec.Command(b.erwik, slices.Concat(words, []string{"--help"})...).Output()
+	if err != nil {
+		return nil, fmt.Errorf("erwik %v --help: %w", words, err)
+	}
+	name := strings.Join(words, " ")
+	usage := regexp.MustCompile(`Usage:\n +erwik ` + name + `(.*?)(?: \[flags\])?\n`).FindSubmatch(help)
+	hasBelow := len(words) == 0 || strings.Contains(string(help), "[command] --help")
+	if usage != nil && (!hasBelow || strings.Contains(string(help), "--node")) {
+		calls = append(calls, commandCall(name, string(usage[1])))
+	}
+	if !hasBelow {
+		return calls, nil
+	}
+	completions, err := exec.Command(b.erwik, slices.Concat([]string{"__complete"}, words, []string{""})...).Output()
+	if err != nil {
+		return nil, fmt.Errorf("complete erwik %s: %w", name, err)
+	}
+	for line := range strings.Lines(string(completions)) {
+		word, _, isCommand := strings.Cut(line, "\t")
+		if !isCommand || word == "completion" {
+			continue
+		}
+		below, err := b.commandCalls(slices.Concat(words, []string{word}))
+		if err != nil {
+			return nil, err
+		}
+		calls = append(calls, below...)
+	}
+	return calls, nil
+}
+
+var optionalArgument = regexp.MustCompile(`\[[^\]]*\]|\.\.\.`)
+
+// commandCall fills the required arguments of a usage line. Nothing tells which commands only read, so all count as changes.
+func commandCall(name, usage string) sweepCall {
+	values := sampleValues(true)
+	line := name
+	for argument := range strings.FieldsSeq(optionalArgument.ReplaceAllString(usage, "")) {
+		line += " " + cmp.Or(values[strings.ToLower(argument)], argument)
+	}
+	return withScratch("erwik "+name, command(line))
+}

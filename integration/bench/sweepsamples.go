@@ -1,0 +1,224 @@
+//go:build linux
+
+package main
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// sampleValues returns the values of path variables, query parameters, fields and arguments, by their names.
+// A call that changes something gets a page of its own.
+func sampleValues(isChange bool) map[string]string {
+	values := map[string]string{
+		"path": "Team/Guide", "page": "Team/Guide", "user": "sam", "service": "hello", "group": "crew",
+		"bucket": "shelf", "key": "key", "subject": "news", "account": "ada", "q": "page", "query": "page",
+	}
+	ofReads := map[string]string{
+		"id": "$USER_ID", "hash": "$HEAD", "rev": "$REV", "from": "$REV", "in": "Team", "prefix": "Team/", "tag": "crew",
+		"for": "ann", "sort": "title", "where": "status=open", "show": "owner", "follow": "true", "archived": "true",
+		"topic": "writing", "name": "ada",
+	}
+	ofChanges := map[string]string{
+		"path": "$PAGE", "page": "$PAGE", "from": "$PAGE", "to": "$PAGE-moved", "folder": "Team/Scratch", "base": "current",
+		"text": "Text $N.", "html": "<b>Text</b>", "name": "sam", "group": "g$N", "key": "k$N", "n": "1", "value": "v", "data": "d",
+	}
+	if isChange {
+		maps.Copy(values, ofChanges)
+	} else {
+		maps.Copy(values, ofReads)
+	}
+	return values
+}
+
+// sweepSamples returns the calls that the names of arguments do not tell, and those that the sweep must not make.
+func sweepSamples() []sweepCall {
+	return slices.Concat(screenSamples(), routeSamples(), driveSamples(), commandSamples(), skippedCalls())
+}
+
+// sample returns a call that replaces the one which the sweep would make up. It gets $PAGE and $FILE, and then what before does.
+func sample(source string, do step, before ...step) sweepCall {
+	call := withScratch(source, do)
+	call.before = append(call.before, before...)
+	return call
+}
+
+// further returns a sample that stands beside the other calls of its source.
+func further(source, detail string, do step, before ...step) sweepCall {
+	call := sample(source, do, before...)
+	call.detail = detail
+	return call
+}
+
+// getSample returns the call of a GET route at a path.
+func getSample(route, path string) sweepCall {
+	return sweepCall{source: "GET " + route, do: request("GET " + path)}
+}
+
+// getSamples returns further calls of a GET route, each with a suffix after the path.
+func getSamples(route, path string, suffixes ...string) (calls []sweepCall) {
+	for _, suffix := range suffixes {
+		call := getSample(route, path+suffix)
+		call.detail = suffix
+		calls = append(calls, call)
+	}
+	return calls
+}
+
+func screenSamples() []sweepCall {
+	return slices.Concat(
+		getSamples("/{page}", "/Team/Guide", ".md", "?history", "?blame", "?edit", "?diff=$REV..$HEAD", "?print", "?move", "?delete", "?duplicate", "?files"),
+		getSamples("/{page}", "/", "Home", "Team", "Team/Table", "Team/Everything", "Team/Missing?edit"),
+		getSamples("/-/recent", "/-/recent", "?in=Team", "?author=ada"),
+		getSamples("/-/recent.atom", "/-/recent.atom", "?in=Team"),
+		getSamples("/-/pages", "/-/pages", "?in=Team"),
+		getSamples("/-/tags", "/-/tags", "?tag=crew"),
+		getSamples("/-/search", "/-/search", "?q=harbourmaster"),
+		getSamples("/-/access", "/-/access", "?folder=Team", "?folder=Library"),
+		getSamples("~search", "~search", "?q=harbourmaster"),
+		getSamples("~pages", "~pages", "?in=/&sort=title"),
+		[]sweepCall{
+			getSample("/{page}.json", "/guide.json"),
+			getSample("/-/files/{path}", "/-/files/Team/Guide/plan.txt"),
+			getSample("/wiki.git/info/refs", "/wiki.git/info/refs?service=git-upload-pack"),
+			sample("POST /{page}", request("POST /$PAGE action=save&base=current&text=Text+$N")),
+			further("POST /{page}", "preview", request("POST /$PAGE action=preview&text=Text+$N")),
+			sample("POST /-/new", request("POST /-/new action=save&in=Team/Scratch&title=New+$N&text=Text")),
+		},
+	)
+}
+
+func routeSamples() []sweepCall {
+	rule := request(`PUT ~access/rules {"folder": "$PAGE", "read": ["admins"], "write": ["admins"], "confirm": true}`)
+	user := request(`POST ~users {"name": "u$N", "role": "reader"}`)
+	return []sweepCall{
+		sample("PUT ~pages/{path}", request(`PUT ~pages/$PAGE {"text": "Text $N.", "base": ["current"]}`)),
+		further("PUT ~pages/{path}", "new", request(`PUT ~pages/$PAGE-new {"text": "Text $N."}`)),
+		sample("POST ~move", request(`POST ~move {"from": "$PAGE", "to": "$PAGE-moved", "update_links": true}`)),
+		sample("POST ~restore", request(`POST ~restore {"path": "$PAGE"}`), request("DELETE ~pages/$PAGE?base=current")),
+		sample("POST ~revert", request(`POST ~revert {"path": "Team/Guide", "rev": "$REV", "base": ["current"]}`)),
+		sample("POST ~undo", request(`POST ~undo {"by": "sam", "since": "2020-01-01T00:00:00Z"}`)),
+		sample("PUT /-/files/{path}", request("PUT /-/files/$FILE?base=current Text $N.")),
+		sample("DELETE /-/files/{path}", request("DELETE /-/files/$FILE?base=current")),
+		sample("PUT ~access/rules", rule),
+		sample("DELETE ~access/rules", request("DELETE ~access/rules?folder=$PAGE&confirm=true"), rule),
+		sample("POST ~users", user),
+		sample("PATCH ~users/{user}", request(`PATCH ~users/sam {"display_name": "Sam $N"}`)),
+		sample("DELETE ~users/{user}", request("DELETE ~users/u$N"), user),
+		sample("PATCH ~groups/{group}", request(`PATCH ~groups/g$N {"add": ["sam"]}`)),
+		sample("DELETE ~groups/{group}", request("DELETE ~groups/g$N"), request(`PATCH ~groups/g$N {"add": ["sam"]}`)),
+		sample("POST ~invitations", request(`POST ~invitations {"role": "reader"}`)),
+		sample("POST ~erasures", request(`POST ~erasures {"kind": "page", "path": "$PAGE"}`)),
+		further("POST ~erasures", "text", request(`POST ~erasures {"kind": "text", "text": "harbourmaster"}`)),
+		sample("PUT ~services/{service}/{id}", request(`PUT ~services/echo/two {"address": "127.0.0.1:9", "version": "$N"}`)),
+		sample("DELETE ~services/{service}/{id}", request("DELETE ~services/echo/i$N"), request(`PUT ~services/echo/i$N {"address": "127.0.0.1:9"}`)),
+		sample("POST ~credit/transfers", request(`POST ~credit/transfers {"account": "sam", "amount": 1, "key": "t$N"}`)),
+		sample("POST ~credit/grants", request(`POST ~credit/grants {"account": "sam", "amount": 9, "key": "g$N"}`)),
+		sample("POST ~credit/revocations", request(`POST ~credit/revocations {"account": "ada", "amount": 1, "key": "r$N"}`)),
+		sample("POST /-/mcp", tool("read", `{"path": "Team/Guide"}`)),
+		sample("tool edit", tool("edit", `{"path": "$PAGE", "replace": "A page.", "text": "Text $N."}`)),
+		sample("POST /wiki.git/git-upload-pack", git("-C $DIR/clone fetch $GIT main")),
+		further("POST /wiki.git/git-upload-pack", "clone", git("clone --bare $GIT $DIR/bare"), remove("$DIR/bare")),
+		sample("POST /wiki.git/git-receive-pack", git("-C $DIR/clone push $GIT HEAD:main"),
+			git("-C $DIR/clone fetch $GIT main"), git("-C $DIR/clone reset --hard FETCH_HEAD"),
+			write("$DIR/clone/$PAGE-pushed.md"), git("-C $DIR/clone add $PAGE-pushed.md"), git("-C $DIR/clone commit -m Push")),
+	}
+}
+
+func driveSamples() []sweepCall {
+	const (
+		source = " /-/dav/{path}"
+		lock   = `<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>`
+		patch  = `<propertyupdate xmlns="DAV:"><set><prop><colour xmlns="x:">red</colour></prop></set></propertyupdate>`
+	)
+	destination := "Destination: $URL/-/dav/Team/Scratch/moved$N.txt"
+	return []sweepCall{
+		getSample("/-/dav/{path}", "/-/dav/Team/Guide.md"),
+		{source: "PROPFIND" + source, do: request("PROPFIND /-/dav/Team/", "Depth: 1")},
+		sample("PUT"+source, request("PUT /-/dav/$FILE Text $N.")),
+		sample("DELETE"+source, request("DELETE /-/dav/$FILE")),
+		sample("MKCOL"+source, request("MKCOL /-/dav/Team/Scratch/d$N")),
+		sample("COPY"+source, request("COPY /-/dav/$FILE", destination)),
+		sample("MOVE"+source, request("MOVE /-/dav/$FILE", destination)),
+		sample("LOCK"+source, request("LOCK /-/dav/$FILE "+lock)),
+		sample("PROPPATCH"+source, request("PROPPATCH /-/dav/$FILE "+patch)),
+	}
+}
+
+// commandSample returns the sample of a command, such as "page mv", with its arguments.
+func commandSample(name, arguments string, before ...step) sweepCall {
+	return sample("erwik "+name, command(name+" "+arguments), before...)
+}
+
+func commandSamples() []sweepCall {
+	return []sweepCall{
+		commandSample("page put", "$PAGE $DIR/text --base current", write("$DIR/text")),
+		commandSample("page diff", "Team/Guide"),
+		commandSample("page revert", "Team/Guide $REV"),
+		commandSample("page restore", "$PAGE", command("page rm $PAGE")),
+		commandSample("page undo", "--by sam --since 24h"),
+		further("erwik page ls", "Team/Page", command("page ls Team/Page")),
+		further("erwik page ls", "--sort", command("page ls --in / --sort title")),
+		commandSample("file get", "$FILE"),
+		commandSample("file log", "$FILE"),
+		commandSample("file put", "$FILE-new.txt $DIR/text", write("$DIR/text")),
+		commandSample("file mv", "$FILE $FILE-moved.txt"),
+		commandSample("file rm", "$FILE"),
+		commandSample("file restore", "$FILE", command("file rm $FILE")),
+		commandSample("import", "$DIR/note --into $PAGE-imported"),
+		commandSample("export", "$DIR/export", remove("$DIR/export")),
+		commandSample("backup", "$DIR/backup", remove("$DIR/backup")),
+		commandSample("access set", "$PAGE --read admins --write admins --yes"),
+		commandSample("access rm", "$PAGE --yes", command("access set $PAGE --read admins --write admins --yes")),
+		commandSample("user add", "u$N --role reader"),
+		commandSample("user rm", "u$N", command("user add u$N --role reader")),
+		commandSample("user invite", "--role reader"),
+		commandSample("group add", "g$N sam"),
+		commandSample("group rm", "g$N", command("group add g$N sam")),
+		commandSample("kv get", "shelf key"),
+		commandSample("kv rm", "shelf k$N", command("kv put shelf k$N v")),
+		commandSample("logs", "hello"),
+		commandSample("service logs", "hello"),
+		commandSample("service export", "hello"),
+		commandSample("service register", "echo --address 127.0.0.1:9"),
+		commandSample("redeploy", "hello --env N=$N"),
+		commandSample("rollback", "hello"),
+		commandSample("run", "$DIR/hello.js --name hello --min 1 --max 1 --env N=$N"),
+		commandSample("stop", "s$N", command("run $DIR/hello.js --name s$N")),
+		sample("DELETE ~deployments/{service}", request("DELETE ~deployments/s$N"), command("run $DIR/hello.js --name s$N")),
+	}
+}
+
+// otherCalls are those that have no route, tool or command.
+func otherCalls() []sweepCall {
+	return []sweepCall{
+		{source: "a call of a service", do: request("GET /-/call/hello/")},
+		{source: "a new file in a synced folder", do: syncFile},
+	}
+}
+
+func skippedCalls() (calls []sweepCall) {
+	for reason, sources := range map[string]string{
+		"it runs until it is stopped":     "erwik serve, erwik lab, erwik farm serve, erwik mcp, erwik robin, erwik network events, erwik service watch, erwik topic sub",
+		"it needs a lab or a farm":        "erwik lab cut, erwik lab kill, erwik lab list, erwik lab mend, erwik lab start, erwik farm add, erwik farm ls, erwik farm rm",
+		"it would send to another host":   "POST ~mail/test, POST /-/admin/mail, erwik mail test, POST ~webhooks, erwik webhook add, erwik login",
+		"it would change the mesh":        "POST ~network/recover, erwik network recover, POST ~repair/accept-loss, erwik token secret",
+		"it works without a running node": "erwik restore",
+	} {
+		for source := range strings.SplitSeq(sources, ", ") {
+			calls = append(calls, sweepCall{source: source, skip: reason})
+		}
+	}
+	return calls
+}
+
+// callsWithMatches names the calls that find more in a larger wiki.
+func callsWithMatches() []string {
+	return []string{"GET ~search ?q=page"}
+}
+
+// callsOfWholeWiki names the calls that have to read all pages or their names.
+func callsOfWholeWiki() []string {
+	return []string{"erwik export *"}
+}
