@@ -57,3 +57,12 @@ func (n *node) stop() {
 		n.kill()
 	}
 }
+
+// operate runs a command as the operator of the node.
+func (n *node) operate(args ...string) error {
+	command := exec.Command(n.erwik, append(args, "--node", "http://"+n.address, "--data", filepath.Join(n.dir, n.name))...)
+	if output, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("erwik %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(output)))
+	}
+	return nil
+}

@@ -2,10 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -25,6 +25,8 @@ func stills(t *tab, out string) error {
 		{"comments.png", "/Guides/Fix%20a%20flat", discuss, "third drawer"},
 		{"conflict.png", "/Shop/Prices?edit", disagree, "two euros"},
 		{"services.png", "/-/services", deployFlow, "orders.done"},
+		{"drive.png", "/Office", fillDrive, "Budget.xlsx"},
+		{"apps.png", "/-/apps", t.deployApps, "rota"},
 	} {
 		if still.prepare != nil {
 			if err := still.prepare(t.node); err != nil {
@@ -81,12 +83,56 @@ func deployFlow(n *node) error {
 		if err := os.WriteFile(file, []byte("function handle(r) { return r.body }"), 0o644); err != nil {
 			return err
 		}
-		run := exec.Command(n.erwik, "run", file, "--on", s.on, "--to", s.to,
-			"--node", "http://"+n.address, "--data", filepath.Join(n.dir, n.name))
-		output, err := run.CombinedOutput()
+		err := n.operate("run", file, "--on", s.on, "--to", s.to)
 		if err != nil {
-			return fmt.Errorf("run %s: %w: %s", s.name, err, strings.TrimSpace(string(output)))
+			return err
 		}
 	}
 	return nil
+}
+
+// fillDrive puts files of several sizes into the folder Office and below it.
+func fillDrive(n *node) error {
+	for _, f := range []struct {
+		name, author string
+		size         int
+	}{
+		{"Budget.xlsx", "Ann", 48_000}, {"Lease.pdf", "Bob", 910_000}, {"Parts list.ods", "Mia", 31_000}, {"Summer party.docx", "Mia", 22_000},
+		{"Invoices/Tyres.pdf", "Bob", 64_000}, {"Minutes/March.odt", "Ann", 18_000},
+	} {
+		file := filepath.Join(n.dir, "upload")
+		if err := os.WriteFile(file, []byte(strings.Repeat("x", f.size)), 0o644); err != nil {
+			return err
+		}
+		if err := n.operate("file", "put", "Office/"+f.name, file, "--author", f.author); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// deployApps puts three apps behind the login, and logs the tab in as their admin. The first account closes the wiki.
+func (t *tab) deployApps(n *node) error {
+	const password = "spoke nipple rim tape"
+	script, passwordFile := filepath.Join(n.dir, "app.js"), filepath.Join(n.dir, "password")
+	err := errors.Join(
+		os.WriteFile(script, []byte("function handle() { return 'Hello' }"), 0o644),
+		os.WriteFile(passwordFile, []byte(password), 0o600),
+		n.operate("user", "add", "ann", "--role", "admin", "--password-file", passwordFile),
+		n.operate("group", "add", "mechanics", "ann"),
+		n.operate("run", script, "--name", "rota", "--host", "rota.example.org"),
+		n.operate("run", script, "--name", "stock", "--host", "stock.example.org", "--allow", "@mechanics"),
+		n.operate("run", script, "--name", "till", "--host", "till.example.org", "--allow", "ann"),
+	)
+	if err != nil {
+		return err
+	}
+	if err := t.await("/-/login", "Password"); err != nil {
+		return err
+	}
+	const field = "input[type=password]"
+	submit := fmt.Sprintf(`{ const secret = document.querySelector(%q); secret.value = %q;
+		secret.form.querySelector("[autocomplete=username]").value = "ann"; secret.form.requestSubmit() }`, field, password)
+	_, err = chromedp.RunResponse(t.ctx, chromedp.Evaluate[chromedp.Void](submit))
+	return err
 }
