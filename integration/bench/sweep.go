@@ -21,6 +21,9 @@ const (
 	// slowSweep is the time from which the calls of one kind are worth a line of progress.
 	slowSweep = 3 * time.Second
 
+	// operatorRole makes the calls that all users are refused.
+	operatorRole = "operator"
+
 	// A node is quiet once it has used less than quietShare of a core for quietFor.
 	quietFor   = 3 * time.Millisecond
 	quietShare = 0.1
@@ -32,7 +35,7 @@ const (
 		"and an external user with only that folder each make each call; the operator makes those that none of them may. " +
 		"A cost is the node's CPU time until it is quiet, with that of a command, and the bytes that the node allocates. " +
 		"A later call is repeated up to six times while it misses its target, and the least cost counts; the indexing that changes leave for later is in [work](#work). " +
-		"Costs below 2 ms and 1 MB count as these. A first call is judged by its bytes alone, since it cannot be repeated. " +
+		"Costs below 2 ms and 1 MB count as these. A first call cannot be repeated, and meets a cold cache. So it is judged only by its bytes, from 10 MB on, and only if it is a read. " +
 		"Each row shows the call of its kind that grows most. `-calls FILE` writes the costs of all calls, and `-match` chooses some."
 )
 
@@ -129,7 +132,7 @@ func sweepOne(c sweepCall, small, large *sweepWiki) (results []sweepResult, err 
 		return results, nil
 	}
 	r, err := compareSizes(c, small, large, small.key, large.key)
-	r.role = "operator"
+	r.role = operatorRole
 	return append(results, r), err
 }
 
@@ -172,7 +175,7 @@ func (t *timing) add(c cost, earlier int) {
 // costOf prepares and makes a call.
 func (w *sweepWiki) costOf(c sweepCall, token string) (cost, error) {
 	w.serial++
-	if err := w.prepare(c.before); err != nil {
+	if err := w.prepare(c.preparation()); err != nil {
 		return cost{}, err
 	}
 	w.quiet()
@@ -185,7 +188,7 @@ func (w *sweepWiki) costOf(c sweepCall, token string) (cost, error) {
 		return cost{}, err
 	}
 	cpuBefore := w.quiet()
-	got, err := c.do(w, token)
+	got, err := c.do.run(w, token)
 	if err != nil {
 		return cost{}, err
 	}

@@ -19,13 +19,12 @@ import (
 
 // sweepCall is one way to call a route, a tool or a command.
 type sweepCall struct {
-	source string // the route, tool or command, as the samples name it
-	detail string // how this call differs from the others of its source
-	before []step // run by the operator, and not timed
-	do     step
-	skip   string // why the sweep does not make the call
-	// isChange puts the call after all that only read, since it leaves work to the node.
-	isChange bool
+	source   string // the route, tool or command, as the samples name it
+	detail   string // how this call differs from the others of its source
+	before   []step // run by the operator, and not timed
+	do       step
+	skip     string // why the sweep does not make the call
+	isChange bool   // it may change something
 }
 
 func (c sweepCall) String() string { return strings.TrimSpace(c.source + " " + c.detail) }
@@ -49,9 +48,20 @@ func (b sweepBench) sweepCalls(w *sweepWiki) ([]sweepCall, error) {
 	if err != nil {
 		return nil, err
 	}
-	changes := slices.DeleteFunc(slices.Clone(calls), func(c sweepCall) bool { return !c.isChange })
-	reads := slices.DeleteFunc(calls, func(c sweepCall) bool { return c.isChange })
-	return slices.Concat(reads, changes, otherCalls()), nil
+	slices.SortStableFunc(calls, func(x, y sweepCall) int { return x.turn() - y.turn() })
+	return append(calls, otherCalls()...), nil
+}
+
+// turn orders the calls. Those that only read come first, since changes leave work to the node. Those that may grow with
+// the wiki come next, before the pages of other calls have made the sizes more alike.
+func (c sweepCall) turn() int {
+	switch {
+	case !c.isChange:
+		return 0
+	case kindOf(c) != flatKind():
+		return 1
+	}
+	return 2
 }
 
 // withSamples adds samples to the calls of their source. A sample replaces the call that has its detail.
@@ -71,12 +81,19 @@ func withSamples(calls, samples []sweepCall) ([]sweepCall, error) {
 	return calls, nil
 }
 
-// withScratch returns a call that changes something, after the page $PAGE and the file $FILE have been made for it.
-func withScratch(source string, do step) sweepCall {
-	return sweepCall{source: source, do: do, isChange: true, before: []step{
-		request(`PUT ~pages/$PAGE {"text": "A page."}`),
-		request("PUT /-/files/$FILE A file."),
-	}}
+// preparation returns the steps before a call. The first ones make the page $PAGE and the file $FILE, if any step names them.
+func (c sweepCall) preparation() (steps []step) {
+	names := func(placeholder string) bool {
+		isIn := func(s step) bool { return strings.Contains(s.text, placeholder) }
+		return isIn(c.do) || slices.ContainsFunc(c.before, isIn)
+	}
+	if names("$PAGE") {
+		steps = append(steps, request(`PUT ~pages/$PAGE {"text": "A page."}`))
+	}
+	if names("$FILE") {
+		steps = append(steps, request("PUT /-/files/$FILE A file."))
+	}
+	return append(steps, c.before...)
 }
 
 // routeCalls reads the route table of a node that it starts in this process.
@@ -117,7 +134,7 @@ func callsOf(r route.Route) (calls []sweepCall) {
 		return cmp.Or(values[name], name)
 	})
 	if isChange {
-		return []sweepCall{withScratch(source, request(line+queryOf(r, values)+" "+bodyOf(r, values)))}
+		return []sweepCall{{source: source, do: request(line + queryOf(r, values) + " " + bodyOf(r, values)), isChange: true}}
 	}
 	calls = []sweepCall{{source: source, do: request(line, "Depth: 1")}}
 	for _, p := range r.Query {
@@ -193,11 +210,8 @@ func toolCalls(w *sweepWiki) (calls []sweepCall, err error) {
 	}
 	for _, t := range list.Tools {
 		isChange := !t.Annotations.ReadOnlyHint
-		call := sweepCall{source: "tool " + t.Name, do: tool(t.Name, objectOf(t.InputSchema.Required, sampleValues(isChange)))}
-		if isChange {
-			call = withScratch(call.source, call.do)
-		}
-		calls = append(calls, call)
+		arguments := objectOf(t.InputSchema.Required, sampleValues(isChange))
+		calls = append(calls, sweepCall{source: "tool " + t.Name, do: tool(t.Name, arguments), isChange: isChange})
 	}
 	return calls, nil
 }
@@ -244,5 +258,5 @@ func commandCall(name, usage string) sweepCall {
 	for argument := range strings.FieldsSeq(optionalArgument.ReplaceAllString(usage, "")) {
 		line += " " + cmp.Or(values[strings.ToLower(argument)], argument)
 	}
-	return withScratch("erwik "+name, command(line))
+	return sweepCall{source: "erwik " + name, do: command(line), isChange: true}
 }

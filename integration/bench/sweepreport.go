@@ -17,8 +17,9 @@ import (
 
 // Costs below these count as these: they are noise, and nobody would notice them.
 const (
-	leastCallCPU       = 2 * time.Millisecond
-	leastCallAllocated = 1e6
+	leastCallCPU        = 2 * time.Millisecond
+	leastCallAllocated  = 1e6
+	leastFirstAllocated = 10e6
 )
 
 // callKind tells how much more a call may cost in a wiki of ten times the size.
@@ -54,15 +55,13 @@ type sweepMeasure struct {
 func laterMeasures() []sweepMeasure {
 	return []sweepMeasure{
 		{"CPU", "ms", func(t timing) float64 { return ms(max(t.later.cpu, leastCallCPU)) }},
-		{"allocated", "MB", func(t timing) float64 { return megabytes(t.later) }},
+		{"allocated", "MB", func(t timing) float64 { return max(float64(t.later.allocated), leastCallAllocated) / 1e6 }},
 	}
 }
 
 func firstMeasure() sweepMeasure {
-	return sweepMeasure{"allocated by the first call", "MB", func(t timing) float64 { return megabytes(t.first) }}
+	return sweepMeasure{"allocated by the first read", "MB", func(t timing) float64 { return max(float64(t.first.allocated), leastFirstAllocated) / 1e6 }}
 }
-
-func megabytes(c cost) float64 { return max(float64(c.allocated), leastCallAllocated) / 1e6 }
 
 func (m sweepMeasure) growth(r sweepResult) float64 { return m.of(r.large) / m.of(r.small) }
 
@@ -71,21 +70,15 @@ func (r sweepResult) isLaterMet() bool {
 	return !slices.ContainsFunc(laterMeasures(), func(m sweepMeasure) bool { return m.growth(r) > kindOf(r.call).bound })
 }
 
-// addSweep adds, for each kind and measure, the call that grows most and all others that miss the target.
+// addSweep adds the rows of each kind and measure, and the lists of calls.
 func (b sweepBench) addSweep(results []sweepResult) {
 	timed := slices.DeleteFunc(slices.Clone(results), func(r sweepResult) bool { return !r.isTimed() })
 	for _, kind := range sweepKinds() {
 		ofKind := slices.DeleteFunc(slices.Clone(timed), func(r sweepResult) bool { return kindOf(r.call) != kind })
-		for _, m := range append(laterMeasures(), firstMeasure()) {
-			slices.SortStableFunc(ofKind, func(x, y sweepResult) int { return cmp.Compare(m.growth(y), m.growth(x)) })
-			for i, r := range ofKind {
-				if i > 0 && m.growth(r) <= kind.bound {
-					break
-				}
-				work := fmt.Sprintf("%s, %s: `%s`, %s", kind.name, m.name, r.call, r.role)
-				b.add(row{work, m.of(r.large), m.unit, "a tenth of the pages", m.of(r.small), atMost(kind.bound)})
-			}
+		for _, m := range laterMeasures() {
+			b.addWorst(kind, m, ofKind)
 		}
+		b.addWorst(kind, firstMeasure(), slices.DeleteFunc(ofKind, func(r sweepResult) bool { return r.call.isChange }))
 	}
 	b.add(row{work: "pairs of a call and a user that were timed", figure: float64(len(timed))})
 	b.addText(fmt.Sprintf("`~` stands for `/-/api/v1/`, and `*` for any query or arguments.\n\n- **Matches grow** for %s.\n- **The whole wiki** is the job of %s.\n",
@@ -93,7 +86,19 @@ func (b sweepBench) addSweep(results []sweepResult) {
 	b.addText("| not timed | reason |\n|---|---|\n" + untimed(results))
 }
 
-// untimed returns rows of Markdown with the sources of which no call was timed, by the first reason.
+// addWorst adds the result that grows most, and all others that miss the target.
+func (b sweepBench) addWorst(kind callKind, m sweepMeasure, results []sweepResult) {
+	slices.SortStableFunc(results, func(x, y sweepResult) int { return cmp.Compare(m.growth(y), m.growth(x)) })
+	for i, r := range results {
+		if i > 0 && m.growth(r) <= kind.bound {
+			return
+		}
+		work := fmt.Sprintf("%s, %s: `%s`, %s", kind.name, m.name, r.call, r.role)
+		b.add(row{work, m.of(r.large), m.unit, "a tenth of the pages", m.of(r.small), atMost(kind.bound)})
+	}
+}
+
+// untimed returns rows of Markdown with the sources of which no call was timed, by the reason that the operator got.
 func untimed(results []sweepResult) string {
 	isListed := map[string]bool{}
 	for _, r := range results {
@@ -101,7 +106,7 @@ func untimed(results []sweepResult) string {
 	}
 	sources := map[string][]string{}
 	for _, r := range results {
-		if !isListed[r.call.source] {
+		if !isListed[r.call.source] && (r.role == operatorRole || r.call.skip != "") {
 			isListed[r.call.source] = true
 			reason := r.refusal
 			if r.call.skip == "" {

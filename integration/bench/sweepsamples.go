@@ -37,11 +37,9 @@ func sweepSamples() []sweepCall {
 	return slices.Concat(screenSamples(), routeSamples(), driveSamples(), commandSamples(), skippedCalls())
 }
 
-// sample returns a call that replaces the one which the sweep would make up. It gets $PAGE and $FILE, and then what before does.
+// sample returns a call that replaces the one which the sweep would make up.
 func sample(source string, do step, before ...step) sweepCall {
-	call := withScratch(source, do)
-	call.before = append(call.before, before...)
-	return call
+	return sweepCall{source: source, do: do, before: before}
 }
 
 // further returns a sample that stands beside the other calls of its source.
@@ -75,10 +73,13 @@ func screenSamples() []sweepCall {
 		getSamples("/-/pages", "/-/pages", "?in=Team"),
 		getSamples("/-/tags", "/-/tags", "?tag=crew"),
 		getSamples("/-/search", "/-/search", "?q=harbourmaster"),
-		getSamples("/-/access", "/-/access", "?folder=Team", "?folder=Library"),
+		getSamples("/-/access", "/-/access", "?page=Team", "?page=Team/Guide", "?page=Library"),
 		getSamples("~search", "~search", "?q=harbourmaster"),
 		getSamples("~pages", "~pages", "?in=/&sort=title"),
 		[]sweepCall{
+			getSample("/-/static/{file}", "/-/static/share.js"),
+			getSample("/-/notified/{path}", "/-/notified/Team/Guide?commit=$HEAD"),
+			sample("POST /-/erase", request("POST /-/erase kind=page&path=$PAGE")),
 			getSample("/{page}.json", "/guide.json"),
 			getSample("/-/files/{path}", "/-/files/Team/Guide/plan.txt"),
 			getSample("/wiki.git/info/refs", "/wiki.git/info/refs?service=git-upload-pack"),
@@ -108,7 +109,7 @@ func routeSamples() []sweepCall {
 		sample("DELETE ~users/{user}", request("DELETE ~users/u$N"), user),
 		sample("PATCH ~groups/{group}", request(`PATCH ~groups/g$N {"add": ["sam"]}`)),
 		sample("DELETE ~groups/{group}", request("DELETE ~groups/g$N"), request(`PATCH ~groups/g$N {"add": ["sam"]}`)),
-		sample("POST ~invitations", request(`POST ~invitations {"role": "reader"}`)),
+		sample("POST ~invitations", request(`POST ~invitations {"name": "i$N", "role": "reader"}`)),
 		sample("POST ~erasures", request(`POST ~erasures {"kind": "page", "path": "$PAGE"}`)),
 		further("POST ~erasures", "text", request(`POST ~erasures {"kind": "text", "text": "harbourmaster"}`)),
 		sample("PUT ~services/{service}/{id}", request(`PUT ~services/echo/two {"address": "127.0.0.1:9", "version": "$N"}`)),
@@ -116,6 +117,14 @@ func routeSamples() []sweepCall {
 		sample("POST ~credit/transfers", request(`POST ~credit/transfers {"account": "sam", "amount": 1, "key": "t$N"}`)),
 		sample("POST ~credit/grants", request(`POST ~credit/grants {"account": "sam", "amount": 9, "key": "g$N"}`)),
 		sample("POST ~credit/revocations", request(`POST ~credit/revocations {"account": "ada", "amount": 1, "key": "r$N"}`)),
+		sample("POST ~order", request(`POST ~order {"path": "Team/Guide", "before": "Team/Table"}`)),
+		sample("POST ~merge", request(`POST ~merge {"path": "Team/Guide", "text": "Text.", "base": ["$HEAD"]}`)),
+		sample("PUT ~editors/{path}", request("PUT ~editors/Team/Guide?tab=t1")),
+		sample("DELETE ~editors/{path}", request("DELETE ~editors/Team/Guide?tab=t1")),
+		sample("PUT ~access/guests", request(`PUT ~access/guests {"allowed": true}`)),
+		sample("DELETE ~kv/{bucket}/{key}", request("DELETE ~kv/shelf/k$N"), request("PUT ~kv/shelf/k$N A value.")),
+		sample("DELETE ~users/{user}/suspension", request("DELETE ~users/sam/suspension"), request("PUT ~users/sam/suspension")),
+		sample("POST ~round/{service}", request(`POST ~round/ring {"address": "127.0.0.1:9"}`)),
 		sample("POST /-/mcp", tool("read", `{"path": "Team/Guide"}`)),
 		sample("tool edit", tool("edit", `{"path": "$PAGE", "replace": "A page.", "text": "Text $N."}`)),
 		sample("POST /wiki.git/git-upload-pack", git("-C $DIR/clone fetch $GIT main")),
@@ -156,7 +165,7 @@ func commandSamples() []sweepCall {
 		commandSample("page put", "$PAGE $DIR/text --base current", write("$DIR/text")),
 		commandSample("page diff", "Team/Guide"),
 		commandSample("page revert", "Team/Guide $REV"),
-		commandSample("page restore", "$PAGE", command("page rm $PAGE")),
+		commandSample("page restore", "$PAGE", request("DELETE ~pages/$PAGE?base=current")),
 		commandSample("page undo", "--by sam --since 24h"),
 		further("erwik page ls", "Team/Page", command("page ls Team/Page")),
 		further("erwik page ls", "--sort", command("page ls --in / --sort title")),
@@ -165,7 +174,7 @@ func commandSamples() []sweepCall {
 		commandSample("file put", "$FILE-new.txt $DIR/text", write("$DIR/text")),
 		commandSample("file mv", "$FILE $FILE-moved.txt"),
 		commandSample("file rm", "$FILE"),
-		commandSample("file restore", "$FILE", command("file rm $FILE")),
+		commandSample("file restore", "$FILE", request("DELETE /-/files/$FILE?base=current")),
 		commandSample("import", "$DIR/note --into $PAGE-imported"),
 		commandSample("export", "$DIR/export", remove("$DIR/export")),
 		commandSample("backup", "$DIR/backup", remove("$DIR/backup")),
@@ -173,14 +182,17 @@ func commandSamples() []sweepCall {
 		commandSample("access rm", "$PAGE --yes", command("access set $PAGE --read admins --write admins --yes")),
 		commandSample("user add", "u$N --role reader"),
 		commandSample("user rm", "u$N", command("user add u$N --role reader")),
-		commandSample("user invite", "--role reader"),
+		commandSample("user invite", "i$N --role reader"),
+		commandSample("user set", "sam --display-name S$N"),
+		commandSample("user resume", "sam", command("user suspend sam")),
+		commandSample("access link add", "$PAGE", command("access link allow")),
+		commandSample("carry", "$DIR/stick", remove("$DIR/stick"), write("$DIR/stick/note")),
 		commandSample("group add", "g$N sam"),
 		commandSample("group rm", "g$N", command("group add g$N sam")),
 		commandSample("kv get", "shelf key"),
 		commandSample("kv rm", "shelf k$N", command("kv put shelf k$N v")),
 		commandSample("logs", "hello"),
 		commandSample("service logs", "hello"),
-		commandSample("service export", "hello"),
 		commandSample("service register", "echo --address 127.0.0.1:9"),
 		commandSample("redeploy", "hello --env N=$N"),
 		commandSample("rollback", "hello"),
@@ -194,17 +206,19 @@ func commandSamples() []sweepCall {
 func otherCalls() []sweepCall {
 	return []sweepCall{
 		{source: "a call of a service", do: request("GET /-/call/hello/")},
-		{source: "a new file in a synced folder", do: syncFile},
+		{source: "a new file in a synced folder", do: step{run: syncFile}},
 	}
 }
 
 func skippedCalls() (calls []sweepCall) {
 	for reason, sources := range map[string]string{
-		"it runs until it is stopped":     "erwik serve, erwik lab, erwik farm serve, erwik mcp, erwik robin, erwik network events, erwik service watch, erwik topic sub",
-		"it needs a lab or a farm":        "erwik lab cut, erwik lab kill, erwik lab list, erwik lab mend, erwik lab start, erwik farm add, erwik farm ls, erwik farm rm",
-		"it would send to another host":   "POST ~mail/test, POST /-/admin/mail, erwik mail test, POST ~webhooks, erwik webhook add, erwik login",
-		"it would change the mesh":        "POST ~network/recover, erwik network recover, POST ~repair/accept-loss, erwik token secret",
-		"it works without a running node": "erwik restore",
+		"it is another name of a command":                                 "erwik service run, erwik service redeploy, erwik service rollback, erwik service stop, erwik service volume move, erwik service volume rebind, erwik service volume rm",
+		"it would destroy data; the preview is timed as `POST ~erasures`": "erwik erase page, erwik erase file, erwik erase text, erwik erase revision, erwik erase deleted",
+		"it runs until it is stopped":                                     "erwik serve, erwik lab, erwik farm serve, erwik mcp, erwik robin, erwik network events, erwik service watch, erwik topic sub",
+		"it needs a lab or a farm":                                        "erwik lab cut, erwik lab kill, erwik lab list, erwik lab mend, erwik lab start, erwik farm add, erwik farm ls, erwik farm rm",
+		"it would send to another host":                                   "POST ~mail/test, POST /-/admin/mail, erwik mail test, POST ~webhooks, erwik webhook add, erwik login",
+		"it would change the mesh":                                        "POST ~network/recover, erwik network recover, POST ~repair/accept-loss, erwik token secret",
+		"it works without a running node":                                 "erwik restore",
 	} {
 		for source := range strings.SplitSeq(sources, ", ") {
 			calls = append(calls, sweepCall{source: source, skip: reason})

@@ -22,14 +22,17 @@ import (
 
 const (
 	// maxStep ends a request or command that hangs.
-	maxStep = 20 * time.Second
+	maxStep = 3 * time.Minute
 	// syncLook is how often a step asks whether a synced file has become a page.
 	syncLook = 100 * time.Millisecond
 )
 
-// step is a request or a command. It returns a [refusal] if the node declines it.
-// Its text may hold placeholders such as $PAGE: see [sweepWiki.expand].
-type step func(w *sweepWiki, token string) (outcome, error)
+// step is a request or a command.
+type step struct {
+	text string // may hold placeholders such as $PAGE: see [sweepWiki.expand]
+	// run returns a [refusal] if the node declines the step.
+	run func(w *sweepWiki, token string) (outcome, error)
+}
 
 // outcome describes the answer to a step.
 type outcome struct {
@@ -42,7 +45,7 @@ type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
-// expand replaces placeholders. $N is new for each call, and so are $PAGE and $FILE, which [withScratch] creates.
+// expand replaces placeholders. $N is new for each call, and so are $PAGE and $FILE, which [sweepCall.preparation] creates.
 func (w *sweepWiki) expand(text, token string) string {
 	serial := strconv.Itoa(w.serial)
 	return os.Expand(text, func(name string) string {
@@ -63,7 +66,7 @@ func (w *sweepWiki) expand(text, token string) string {
 // prepare runs steps as the operator.
 func (w *sweepWiki) prepare(steps []step) error {
 	for _, s := range steps {
-		if _, err := s(w, w.key); err != nil {
+		if _, err := s.run(w, w.key); err != nil {
 			return fmt.Errorf("preparation: %v", err) // no longer a refusal of the call itself
 		}
 	}
@@ -73,7 +76,7 @@ func (w *sweepWiki) prepare(steps []step) error {
 // request sends "METHOD PATH [BODY]", in which ~ begins a path of the API. Headers are "Name: value".
 // A body is JSON if it begins with a brace, and else a form if the method is POST.
 func request(line string, headers ...string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
+	return step{line, func(w *sweepWiki, token string) (outcome, error) {
 		method, rest, _ := strings.Cut(w.expand(line, token), " ")
 		path, body, _ := strings.Cut(rest, " ")
 		ctx, cancel := context.WithTimeout(context.Background(), maxStep)
@@ -99,7 +102,7 @@ func request(line string, headers ...string) step {
 		}
 		defer response.Body.Close()
 		return readAnswer(response)
-	}
+	}}
 }
 
 // readAnswer reads a response to its end, or a stream of events to its beginning.
@@ -121,7 +124,7 @@ func readAnswer(response *http.Response) (outcome, error) {
 
 // tool calls a tool of agents with arguments in JSON.
 func tool(name, arguments string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
+	return step{arguments, func(w *sweepWiki, token string) (outcome, error) {
 		var result struct {
 			IsError bool
 			Content []struct{ Text string }
@@ -138,7 +141,7 @@ func tool(name, arguments string) step {
 			return outcome{}, refusal(text)
 		}
 		return outcome{bytes: int64(len(text))}, nil
-	}
+	}}
 }
 
 // callMCP decodes the result of a method of the Model Context Protocol.
@@ -164,21 +167,21 @@ func (w *sweepWiki) callMCP(token, method, params string, result any) error {
 
 // command runs erwik with arguments that spaces separate.
 func command(line string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
-		credential := "ERWIK_EDIT_TOKEN="
+	return step{line, func(w *sweepWiki, token string) (outcome, error) {
+		credential := "ERWIK_EDIT_TOKEN=" + token
 		if token == w.key {
-			credential = "ERWIK_OPERATOR_KEY="
+			credential = "ERWIK_DATA=" + filepath.Join(w.build.dir, w.name)
 		}
-		return w.execute(w.build.erwik, w.expand(line, token), "ERWIK_NODE=http://"+w.address, credential+token)
-	}
+		return w.execute(w.build.erwik, w.expand(line, token), "ERWIK_NODE=http://"+w.address, credential)
+	}}
 }
 
 // git runs git, whose own CPU time does not count.
 func git(line string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
+	return step{line, func(w *sweepWiki, token string) (outcome, error) {
 		got, err := w.execute("git", "-c user.name=ann -c user.email=ann@example.org "+w.expand(line, token), "GIT_TERMINAL_PROMPT=0")
 		return outcome{bytes: got.bytes}, err
-	}
+	}}
 }
 
 // execute runs a program in a home of its own, so that it finds no credential of this machine's user.
@@ -187,12 +190,13 @@ func (w *sweepWiki) execute(program, arguments string, env ...string) (outcome, 
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, strings.Fields(arguments)...)
 	cmd.Env = append(env, "PATH="+os.Getenv("PATH"), "HOME="+filepath.Join(w.values["DIR"], "home"))
+	cmd.Dir = w.values["DIR"]
 	var messages bytes.Buffer
 	cmd.Stderr = &messages
 	out, err := cmd.Output()
 	if _, hasRun := errors.AsType[*exec.ExitError](err); hasRun && ctx.Err() == nil {
 		reason, _, _ := strings.Cut(strings.TrimSpace(messages.String()+string(out)), "\n")
-		return outcome{}, refusal(reason)
+		return outcome{}, refusal(strings.ReplaceAll(strings.TrimPrefix(reason, "erwik: "), w.build.dir, ""))
 	}
 	if err != nil {
 		return outcome{}, fmt.Errorf("%s %s: %w", program, arguments, err)
@@ -202,25 +206,25 @@ func (w *sweepWiki) execute(program, arguments string, env ...string) (outcome, 
 
 // write gives a file a text that is new.
 func write(path string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
+	return step{path, func(w *sweepWiki, token string) (outcome, error) {
 		return outcome{}, writeFile(w.expand(path, token), w.expand("Text $N.\n", token))
-	}
+	}}
 }
 
 // remove deletes a file or folder that a call has written.
 func remove(path string) step {
-	return func(w *sweepWiki, token string) (outcome, error) {
+	return step{path, func(w *sweepWiki, token string) (outcome, error) {
 		return outcome{}, os.RemoveAll(w.expand(path, token))
-	}
+	}}
 }
 
 // syncFile writes a new file into the synced folder, and waits for its page.
 func syncFile(w *sweepWiki, token string) (outcome, error) {
-	if _, err := write("$SYNCED/n$N.md")(w, token); err != nil {
+	if _, err := write("$SYNCED/n$N.md").run(w, token); err != nil {
 		return outcome{}, err
 	}
 	for end := time.Now().Add(maxStep); ; time.Sleep(syncLook) {
-		got, err := request("GET /Team/Synced/n$N.md")(w, token)
+		got, err := request("GET /Team/Synced/n$N.md").run(w, token)
 		if err == nil || time.Now().After(end) {
 			return got, err
 		}
