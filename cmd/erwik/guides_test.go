@@ -54,31 +54,12 @@ func TestHelpPrintsGuides(t *testing.T) {
 }
 
 // TestHelpAnswersQuestions: for what a writer, an admin or a programmer types, the first match is on the page with the answer.
+// The package manual tests many more questions.
 func TestHelpAnswersQuestions(t *testing.T) {
 	for question, want := range map[string]string{
-		"insert a picture":                           "editor",
-		"restore deleted page":                       "writing",
-		"rename a page":                              "arranging",
-		"make a page private":                        "access",
-		"show a page to somebody without an account": "sharing",
-		"mention a colleague":                        "team",
-		"import from Confluence":                     "import",
-		"invite a user":                              "access",
-		"delete a user":                              "access",
-		"forgot password":                            "access",
-		"restore backup":                             "backup",
-		"how do I add a second node":                 "mesh",
-		"set up https":                               "install",
-		"disk is full":                               "storage",
-		"login with Google":                          "sso",
-		"laptop was stolen":                          "security",
-		"remove a secret from the history":           "security",
-		"run in docker":                              "containers",
-		"save a page with curl":                      "api",
-		"create an API token":                        "access",
-		"clone with git":                             "git",
-		"deploy an app":                              "apps",
-		"publish a message":                          "messaging",
+		"insert a picture":           "editor",
+		"how do I add a second node": "mesh",
+		"service secrets":            "runtime", // begins with the name of a command
 	} {
 		var out strings.Builder
 		run(t.Context(), append([]string{"help"}, strings.Fields(question)...), func(string) string { return "" }, nil, &out, &out)

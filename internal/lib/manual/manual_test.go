@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -37,9 +38,9 @@ func TestGuidesAndSections(t *testing.T) {
 
 func smallManual() fstest.MapFS {
 	return fstest.MapFS{
-		"README.md":      {Data: []byte("| forget it | [B](use/b.md#https) |\n## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
-		"use/b.md":       {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
-		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## E-mail\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
+		"README.md":        {Data: []byte("| forget it | [B](use/b.md#https) |\n## Use\n| [B](use/b.md) | x |\n| [A](reference/cli.md) | x |\n")},
+		"use/b.md":         {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
+		"reference/cli.md": {Data: []byte("# Limits\n## HTTP\n## E-mail\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
 	}
 }
 
@@ -55,12 +56,12 @@ func TestSearch(t *testing.T) {
 	for query, want := range map[string]string{
 		"upgrade":                     "b b#https b#a-lost-password",
 		"https":                       "b#https",
-		"PASSWORDS":                   "b#a-lost-password a#passwords",
-		"password limit other":        "a#passwords",
-		"password other":              "b#a-lost-password a#passwords",
-		"how do I reset my password?": "b#a-lost-password a#passwords",
+		"PASSWORDS":                   "b#a-lost-password cli#passwords",
+		"password limit other":        "cli#passwords",
+		"password other":              "b#a-lost-password cli#passwords",
+		"how do I reset my password?": "b#a-lost-password cli#passwords",
 		"reset lost key":              "b#a-lost-password",
-		"email":                       "a#e-mail",
+		"email":                       "cli#e-mail",
 		"forget":                      "b#https",
 		"word":                        "",
 		"restic":                      "b#https",
@@ -90,6 +91,48 @@ func TestSearchPrefersHeadingsToTexts(t *testing.T) {
 	}
 }
 
+func TestSearchRanks(t *testing.T) {
+	files := smallManual()
+	files["use/b.md"].Data = []byte("# B\n## Pictures\n## Images\n## Copies\n## Running\n## Lock a page\n## Rules\n### Locks\n")
+	for query, want := range map[string]string{
+		"image": "b#images b#pictures",   // the word itself before its synonym
+		"lock":  "b#lock-a-page b#locks", // a task before a rule
+		"copy":  "b#copies",
+		"run":   "b#running",
+	} {
+		if matches, _ := Search(files, query); addressesOf(matches) != want {
+			t.Errorf("%q finds %q, want %q", query, addressesOf(matches), want)
+		}
+	}
+}
+
+// TestSearchAnswersQuestions: in the real manual, the first match is on the page with the answer.
+func TestSearchAnswersQuestions(t *testing.T) {
+	questions, err := os.ReadFile("testdata/questions.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sections := allSections(os.DirFS("../../../docs"))
+	for line := range strings.Lines(string(questions)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		line, isKnownMiss := strings.CutPrefix(line, "? ")
+		query, answers, _ := strings.Cut(line, ":")
+		matches, _ := bestOf(slices.Clone(sections), query)
+		first := addressesOf(matches[:min(len(matches), 1)])
+		topic, _ := split(first)
+		if slices.ContainsFunc(strings.Fields(answers), func(answer string) bool { return answer == first || answer == topic }) {
+			continue
+		}
+		report := t.Errorf
+		if isKnownMiss {
+			report = t.Logf
+		}
+		report("%q finds %q first, want one of %q", query, first, strings.Fields(answers))
+	}
+}
+
 func TestLinksToInternalsNameTheirFile(t *testing.T) {
 	files := fstest.MapFS{"use/b.md": {Data: []byte("See [merges](../internals/merge.md#x).")}}
 	if got, _ := Read(files, "b"); got != "See merges (`docs/internals/merge.md` in erwik's source)." {
@@ -101,11 +144,11 @@ func TestText(t *testing.T) {
 	files := smallManual()
 	for anchor, want := range map[string]string{
 		"http":    "## HTTP\n",
-		"":        string(files["reference/a.md"].Data),
+		"":        string(files["reference/cli.md"].Data),
 		"unknown": "",
 	} {
-		if got := Text(files, "a", anchor); got != want {
-			t.Errorf("a#%s is %q, want %q", anchor, got, want)
+		if got := Text(files, "cli", anchor); got != want {
+			t.Errorf("cli#%s is %q, want %q", anchor, got, want)
 		}
 	}
 }

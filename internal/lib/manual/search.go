@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 )
 
 const (
@@ -20,9 +19,17 @@ const (
 // What a word of the query is worth in each place. In the text, it is worth less than 1, however often it occurs.
 const (
 	inHeading = 1.5
-	inTitle   = 0.75
-	// inReference is the share of its score that a section of the reference gets, which lists the words of all guides.
-	inReference = 0.7
+	inTitle   = 1.5
+	// inGuide is the most that a word is worth for occurring in many sections of the same guide, which is then about it.
+	inGuide = 1
+)
+
+// The shares of its worth that a word keeps.
+const (
+	// asSynonym is for another word with the same meaning.
+	asSynonym = 0.4
+	// inFinePrint is for the rules at the end of a guide, and for the lists of the reference.
+	inFinePrint = 0.5
 )
 
 // Heading is the title of a guide, or the heading of one of its sections.
@@ -44,20 +51,25 @@ func (h Heading) String() string {
 type section struct {
 	Heading
 	title, heading, text []string
-	isReference          bool
+	isFinePrint          bool
+	guide                string // its topic
 	score                float64
 	found                int // words of the query
 }
 
 // Search returns the sections that have at least half of the words of query, the best first, and whether it has left
-// some out. A word counts more the fewer sections have it, and most in a heading. Among equals, the order is that of
-// the index. There is no index of words: reading the whole manual takes about a tenth of a second.
+// some out. A word counts more the fewer sections have it, most in a heading, and less as a synonym. Tasks come before
+// rules, and a guide that is about a word before one that only mentions it. Among equals, the order is that of the
+// index. There is no index of words: reading the whole manual takes about a tenth of a second.
 func Search(files fs.FS, query string) (matches []Heading, more bool) {
-	stems := slices.Compact(slices.Sorted(slices.Values(stemsOf(query))))
-	if len(query) > maxQueryBytes || len(stems) == 0 {
+	if len(query) > maxQueryBytes || len(stemsOf(query)) == 0 {
 		return nil, false
 	}
-	var sections []section
+	return bestOf(allSections(files), query)
+}
+
+// allSections returns the sections of all guides, in the order of the index.
+func allSections(files fs.FS) (sections []section) {
 	for _, part := range Contents(files) {
 		for _, guide := range part.Guides {
 			sections = append(sections, sectionsOf(files, guide)...)
@@ -68,6 +80,12 @@ func Search(files fs.FS, query string) (matches []Heading, more bool) {
 			sections[i].heading = slices.Concat(sections[i].heading, stemsOf(task.Aim))
 		}
 	}
+	return sections
+}
+
+// bestOf is [Search] among sections, which it overwrites.
+func bestOf(sections []section, query string) (matches []Heading, more bool) {
+	stems := slices.Compact(slices.Sorted(slices.Values(stemsOf(query))))
 	for _, stem := range stems {
 		addScores(sections, stem)
 	}
@@ -82,18 +100,29 @@ func Search(files fs.FS, query string) (matches []Heading, more bool) {
 // rank favors the sections that have more of the words.
 func (s section) rank() float64 { return s.score * float64(s.found) }
 
-// addScores adds what stem is worth to each section that has it.
+// addScores adds what stem, or else its best synonym, is worth to each section that has it.
 func addScores(sections []section, stem string) {
-	worth, having := make([]float64, len(sections)), 0
+	worths, having := make([]float64, len(sections)), 0.0
+	ofGuides := map[string]float64{}
+	others := synonymsOf(stem)
 	for i, s := range sections {
-		if worth[i] = s.worthOf(stem); worth[i] > 0 {
+		worths[i] = s.worthOf(stem)
+		if worths[i] > 0 {
 			having++
 		}
+		for _, other := range others {
+			worths[i] = max(worths[i], asSynonym*s.worthOf(other))
+		}
+		ofGuides[s.guide] += worths[i]
 	}
-	rarity := math.Log(1 + float64(len(sections))/float64(max(having, 1)))
-	for i := range sections {
-		if worth[i] > 0 {
-			sections[i].score += rarity * worth[i]
+	const (
+		usualWorth = 4  // of a word, over all sections of a guide that is about it
+		fewest     = 10 // added to having, so that a word of a single section does not outweigh all others
+	)
+	rarity := math.Log(1 + float64(len(sections))/(having+fewest))
+	for i, s := range sections {
+		sections[i].score += rarity * (worths[i] + inGuide*ofGuides[s.guide]/(ofGuides[s.guide]+usualWorth))
+		if worths[i] > 0 {
 			sections[i].found++
 		}
 	}
@@ -109,8 +138,8 @@ func (s section) worthOf(stem string) float64 {
 	} else if countOf(s.title, stem) > 0 {
 		worth += inTitle
 	}
-	if s.isReference {
-		worth *= inReference
+	if s.isFinePrint {
+		worth *= inFinePrint
 	}
 	return worth
 }
@@ -127,46 +156,12 @@ func countOf(words []string, stem string) (count int) {
 	return count
 }
 
-// stemsOf returns the stems of the words in text that say what it is about. A word with hyphens also counts without
-// them, so that "email" finds "E-mail".
-func stemsOf(text string) (stems []string) {
-	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
-	for compound := range strings.FieldsFuncSeq(strings.ToLower(text), isSeparator) {
-		compound = strings.Trim(compound, "-")
-		if strings.Contains(compound, "-") {
-			stems = append(stems, stemOf(strings.ReplaceAll(compound, "-", "")))
-		}
-		for word := range strings.SplitSeq(compound, "-") {
-			if len(word) > 1 && !isFiller(word) {
-				stems = append(stems, stemOf(word))
-			}
-		}
-	}
-	return stems
-}
+// isList reports whether the page about topic lists the words of all guides, and explains no task.
+func isList(topic string) bool { return topic == "cli" || topic == "limits" || topic == "glossary" }
 
-func isFiller(word string) bool {
-	switch word {
-	case "an", "and", "are", "as", "at", "be", "by", "can", "do", "does", "for", "from", "has", "have", "how", "if", "in", "into", "is",
-		"it", "its", "my", "of", "on", "or", "set", "that", "the", "to", "up", "was", "what", "when", "where", "which", "who", "why", "with",
-		"without":
-		return true
-	}
-	return false
-}
-
-// stemOf removes common endings, so that "upgrade" finds "Upgrading".
-func stemOf(word string) string {
-	const shortestStem = 3
-	if word == "https" {
-		return word // no plural
-	}
-	for _, ending := range []string{"s", "ing", "ed", "e"} {
-		if len(word)-len(ending) >= shortestStem {
-			word = strings.TrimSuffix(word, ending)
-		}
-	}
-	return word
+// beginsRules reports whether heading begins the last part of a guide, after its tasks. In the API, that is the routes.
+func beginsRules(heading string) bool {
+	return heading == "Rules" || heading == "Exact rules" || heading == "Routes"
 }
 
 // linkTarget matches the address of a link, whose words are not those of the section.
@@ -174,21 +169,21 @@ var linkTarget = regexp.MustCompile(`\]\([^()]*\)`)
 
 // sectionsOf returns the sections of a guide. The first has its title, and also the words of its row in the index.
 func sectionsOf(files fs.FS, guide Guide) (sections []section) {
-	file := fileOf(files, guide.Topic)
-	text, _ := fs.ReadFile(files, file) // a missing guide has no sections
+	text, _ := fs.ReadFile(files, fileOf(files, guide.Topic)) // a missing guide has no sections
 	for line, level := range linesOf(string(text)) {
 		words := strings.ReplaceAll(strings.TrimSpace(line[level:]), "`", "")
 		switch {
 		case level == 1:
 			sections = append(sections, section{
-				Title: words, Address: Path + "/" + guide.Topic, isReference: strings.HasPrefix(file, "reference/"),
-				title: stemsOf(words), heading: stemsOf(words), text: stemsOf(guide.About),
+				Title: words, Address: Path + "/" + guide.Topic, guide: guide.Topic, isFinePrint: isList(guide.Topic),
+				title: stemsOf(words + " " + guide.Topic), heading: stemsOf(words), text: stemsOf(guide.About),
 			})
 		case len(sections) == 0:
 		case level > 1:
 			next := sections[0]
 			next.Text, next.Address = words, next.Address+"#"+anchorOf(words)
 			next.heading, next.text = stemsOf(words), nil
+			next.isFinePrint = sections[len(sections)-1].isFinePrint || beginsRules(words)
 			sections = append(sections, next)
 		default:
 			last := &sections[len(sections)-1]
