@@ -34,9 +34,6 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// Routes returns the whole route table, in the order in which it is tried.
-func (n *Node) Routes() []route.Route { return n.wiki.Routes() }
-
 // routes returns the routes that are mounted beside the wiki's.
 func (n *Node) routes() []route.Route {
 	return slices.Concat(

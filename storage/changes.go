@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-
-	"github.com/erwik/erwik/storage/format"
 )
 
 // firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
@@ -20,32 +18,9 @@ type ChangeQuery struct {
 	From  uint64
 	Limit int
 	// Filters must all accept the path of a commit.
-	Filters []PathFilter
-}
-
-// PathFilter selects paths.
-type PathFilter interface {
-	Has(path string) bool
-	// MayHaveBelow reports false only if Has does so for all paths below a folder.
-	MayHaveBelow(folder string) bool
-}
-
-func (q ChangeQuery) has(path string) bool {
-	for _, f := range q.Filters {
-		if !f.Has(path) {
-			return false
-		}
-	}
-	return format.ListedPath(path)
-}
-
-func (q ChangeQuery) mayHaveBelow(folder string) bool {
-	for _, f := range q.Filters {
-		if !f.MayHaveBelow(folder) {
-			return false
-		}
-	}
-	return format.ListedPath(folder + "/")
+	Filters PathFilters
+	// Skips, if not nil, may rule out an arrival that the filters accept, before its entry is read.
+	Skips func(arrival uint64) bool
 }
 
 // Recent is [Store.Changes] for all paths.
@@ -120,8 +95,11 @@ func (l *changeList) addByArrival(steps int) error {
 func (l *changeList) add(arrival uint64, value []byte) error {
 	l.Before = arrival
 	a, err := parseArrival(value)
-	if err != nil || a.invalid || a.revoked || !l.has(a.path) || l.store.Erased().Has(a.hash) {
+	if err != nil || a.invalid || a.revoked || !l.Filters.has(a.path) || l.store.Erased().Has(a.hash) {
 		return err
+	}
+	if l.Skips != nil && l.Skips(arrival) {
+		return nil
 	}
 	c, err := l.store.db.readEntry(location{arrival: arrival, path: a.path})
 	if err != nil {

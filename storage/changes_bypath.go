@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -89,24 +88,20 @@ func (l *changeList) rankPaths(paths *ranking, steps int) (changedSince []string
 	if err != nil {
 		return nil, false, db.wrapError(err)
 	}
-	var entered []byte // the folder of the last path, with its slash
+	folders := folderSkipper{filters: l.Filters}
 	ok := it.First()
 	for ; ok && steps > 0; steps-- {
-		path := it.Key()[1:]
-		if folder := path[:bytes.LastIndexByte(path, '/')+1]; !bytes.Equal(folder, entered) {
-			if unwanted := l.unwantedPart(string(folder)); unwanted != "" {
-				ok = it.SeekGE(keyAfter(pathKey(nil, keyHeads, unwanted)))
-				continue
-			}
-			entered = append(entered[:0], folder...)
+		if next := folders.keyAfterUnwanted(it.Key()); next != nil {
+			ok = it.SeekGE(next)
+			continue
 		}
-		p := PathHeads{Path: string(path)}
+		p := PathHeads{Path: string(it.Key()[1:])}
 		if p.Heads, err = format.ParseHeads(it.Value()); err != nil {
 			break
 		}
 		item := ranked{arrival: p.NewestArrival(), path: p.Path, isOnly: len(p.Heads) == 1 && p.Heads[0].Generation == 1}
 		switch {
-		case item.arrival <= paths.floor || !l.has(p.Path):
+		case item.arrival <= paths.floor || !l.Filters.has(p.Path):
 		case item.arrival < l.Before:
 			paths.add(item)
 		case !item.isOnly:
@@ -116,16 +111,6 @@ func (l *changeList) rankPaths(paths *ranking, steps int) (changedSince []string
 		ok = it.Next()
 	}
 	return changedSince, !ok, errors.Join(err, db.wrapError(it.Close()))
-}
-
-// unwantedPart returns the shortest beginning of a folder below which nothing is wanted, or "". Both end with a slash.
-func (l *changeList) unwantedPart(folder string) string {
-	for i := range len(folder) {
-		if folder[i] == '/' && !l.mayHaveBelow(folder[:i]) {
-			return folder[:i+1]
-		}
-	}
-	return ""
 }
 
 // rankHistory ranks up to a number of the newest arrivals of a path that the list has not dealt with.

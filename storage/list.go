@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strings"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -112,85 +109,12 @@ func (s *Store) listPaths(prefix byte, below, after string, limit int) ([]PathHe
 	return all, nil
 }
 
-// maxNewestScan is the number of commits that one call of NewestPaths reads.
-const maxNewestScan = 200_000
-
 // NewestArrival returns the arrival of the newest head, or 0.
 func (p PathHeads) NewestArrival() (newest uint64) {
 	for _, h := range p.Heads {
 		newest = max(newest, h.Arrival)
 	}
 	return newest
-}
-
-// NewestPaths calls fn with paths that begin with prefix. The path with the newest head
-// comes first. It skips paths whose newest head arrived at or after the given number,
-// unless that is 0.
-//
-// It ends when fn returns false, or after maxNewestScan commits. It returns the number
-// with which to continue, or 0 at the end. All results come from one snapshot.
-func (s *Store) NewestPaths(prefix string, before uint64, fn func(PathHeads) (more bool)) (next uint64, err error) {
-	if !s.db.beginCall() {
-		return 0, ErrClosed
-	}
-	defer s.db.endCall()
-	upper := []byte{keyArrival + 1}
-	if before != 0 {
-		upper = arrivalKey(nil, before)
-	}
-	now := pebbleOf(s.db).NewSnapshot()
-	defer now.Close()
-	it, err := now.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, 0), UpperBound: upper})
-	if err != nil {
-		return 0, s.db.wrapError(err)
-	}
-	done := make(map[string]bool) // paths that need no further look
-	looked := 0
-	for ok := it.Last(); ok; ok = it.Prev() {
-		if looked++; looked > maxNewestScan {
-			break
-		}
-		var a arrivalEntry
-		if a, err = parseArrival(it.Value()); err != nil {
-			break
-		}
-		next = binary.BigEndian.Uint64(it.Key()[1:])
-		if a.invalid || a.revoked || !strings.HasPrefix(a.path, prefix) || done[a.path] {
-			continue
-		}
-		p := PathHeads{Path: a.path}
-		if p.Heads, err = headsIn(now, a.path); err != nil {
-			break
-		}
-		newest := p.NewestArrival()
-		if newest == next && !fn(p) {
-			break
-		}
-		// A parent that arrived after its child is newer than the head. The head is still
-		// to come then.
-		done[a.path] = newest == next || before != 0 && newest >= before
-	}
-	more := it.Valid()
-	if err = errors.Join(s.db.wrapError(err), s.db.wrapError(it.Close())); err != nil {
-		return 0, fmt.Errorf("list newest paths: %w", err)
-	}
-	if !more {
-		next = 0
-	}
-	return next, nil
-}
-
-// headsIn reads the heads of a path from a snapshot.
-func headsIn(at *pebble.Snapshot, path string) ([]Head, error) {
-	value, closer, err := at.Get(pathKey(make([]byte, 0, 128), keyHeads, path))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read heads of %.100q: %w", path, err)
-	}
-	defer closer.Close()
-	return format.ParseHeads(value)
 }
 
 // Arrival is a commit in the order in which commits reached this node.

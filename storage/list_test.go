@@ -10,28 +10,13 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// newestOf lists all paths with the given limit for each call, and calls after for each.
-func newestOf(t *testing.T, s *Store, each int, after func(path string)) (paths []string) {
+// newestOf lists all paths with the given limit for each call, and calls look for each that the store asks about.
+func newestOf(t *testing.T, s *Store, each int, look func(path string)) (paths []string) {
 	t.Helper()
-	for before, calls := uint64(0), 0; ; calls++ {
-		given := 0
-		next, err := s.NewestPaths("", before, func(p PathHeads) bool {
-			if given == each {
-				return false
-			}
-			given++
-			paths = append(paths, p.Path)
-			before = p.NewestArrival()
-			after(p.Path)
-			return true
-		})
-		if err != nil || calls > 1000 {
-			t.Fatal(calls, err)
-		}
-		if next == 0 {
-			return paths
-		}
-	}
+	return allNewest(t, s, PathQuery{Limit: max(each, 1), IsWanted: func(p PathHeads) bool {
+		look(p.Path)
+		return true
+	}})
 }
 
 // checkNewest compares NewestPaths with a sorted list of all paths.
@@ -41,7 +26,7 @@ func checkNewest(t *testing.T, s *Store) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all = slices.DeleteFunc(all, func(p PathHeads) bool { return len(p.Heads) == 0 })
+	all = slices.DeleteFunc(all, func(p PathHeads) bool { return len(p.Heads) == 0 || !format.ListedPath(p.Path) })
 	slices.SortFunc(all, func(a, b PathHeads) int { return cmp.Compare(b.NewestArrival(), a.NewestArrival()) })
 	var want []string
 	for _, p := range all {

@@ -11,16 +11,17 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// Scan calls fn with the valid commits that want accepts, by path and arrival, as of one moment. These include
+// Scan calls fn with the valid commits that want accepts among those whose paths begin with prefix, by path and arrival, as of one moment. These include
 // revoked and hidden ones, unmasked. want gets a commit without its hash. The content is valid until fn returns.
 //
-// It reads all log entries, so it is for rare work.
-func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Revision, content []byte) error) (err error) {
+// It reads all their log entries, so it is for rare work.
+func (s *Store) Scan(ctx context.Context, prefix string, want func(*Commit) bool, fn func(r Revision, content []byte) error) (err error) {
 	if !s.db.beginCall() {
 		return ErrClosed
 	}
 	defer s.db.endCall()
-	entries, err := newIterator(s.db, []byte{keyPage}, []byte{keyPage + 1})
+	first := pathKey(nil, keyPage, prefix)
+	entries, err := newIterator(s.db, first, keyAfter(first))
 	if err != nil {
 		return s.db.wrapError(err)
 	}

@@ -123,6 +123,25 @@ func TestQuietFolder(t *testing.T) {
 	}
 }
 
+// TestQuietAuthor: the changes of an author are found without reading those of others again, and older ones by the cursor.
+func TestQuietAuthor(t *testing.T) {
+	read := 0
+	w := newWorld(t, func(c *settings) { c.Store = counting{c.Store, &read} })
+	w.putBy("Bob", "Oldest", "x\n")
+	for _, folder := range []string{"A", "B", "C"} {
+		w.saveMany(folder, "Ann", "", 3500)
+		w.putBy("Bob", "After "+folder, "x\n")
+	}
+	w.get("/-/recent?author=Eve")
+	read = 0
+	first := w.get("/-/recent?author=bob")
+	if wantBody(t, first, "After C<", "After B<", "After A<"); read > 500 {
+		t.Errorf("got %d changes read, want at most 500", read)
+	}
+	older := regexp.MustCompile(`/-/recent\?author=bob&amp;cursor=\d+`).FindString(first.Body.String())
+	wantBody(t, w.get(strings.Replace(older, "&amp;", "&", 1)), "Oldest<")
+}
+
 // TestRenameOutOfAFolder: the list of a folder does not call a page deleted that was renamed.
 func TestRenameOutOfAFolder(t *testing.T) {
 	w := newWorld(t, nil)

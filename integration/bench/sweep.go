@@ -28,14 +28,14 @@ const (
 	quietFor   = 3 * time.Millisecond
 	quietShare = 0.1
 
-	sweepMethod = "Each route, tool of agents and command, taken from the route table, the list of tools and the shell's completion; " +
-		"also git, a synced folder and a call of a service. One wiki has 64 copies of the notes, and the other a tenth of those pages; " +
+	sweepMethod = "Each route, tool of agents and command, taken from the OpenAPI form of the route table, the list of tools and the shell's completion; " +
+		"also WebDAV, git, a synced folder and a call of a service. One wiki has 64 copies of the notes, and the other a tenth of those pages; " +
 		"every second page has two revisions. `-wiki DIR` takes other Markdown files. Both wikis have the same, older folder of 30 long pages " +
 		"with properties, tasks and comments, in which the calls work. An admin, an editor who may not read half of the wiki, " +
 		"and an external user with only that folder each make each call; the operator makes those that none of them may. " +
 		"A cost is the node's CPU time until it is quiet, with that of a command, and the bytes that the node allocates. " +
 		"A later call is repeated up to six times while it misses its target, and the least cost counts; the indexing that changes leave for later is in [work](#work). " +
-		"Costs below 2 ms and 1 MB count as these. A first call cannot be repeated, and meets a cold cache. So it is judged only by its bytes, from 10 MB on, and only if it is a read. " +
+		"Costs below 2 ms and 1 MB count as these. Targets apply to later calls; the five dearest first calls are shown too. " +
 		"Each row shows the call of its kind that grows most. `-calls FILE` writes the costs of all calls, and `-match` chooses some."
 )
 

@@ -5,16 +5,10 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 	"os/exec"
-	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/node"
 )
 
 // sweepCall is one way to call a route, a tool or a command.
@@ -32,7 +26,7 @@ func (c sweepCall) String() string { return strings.TrimSpace(c.source + " " + c
 // sweepCalls returns the calls of all routes, tools and commands. Where [sweepSamples] has none for a source,
 // its arguments are chosen by their names.
 func (b sweepBench) sweepCalls(w *sweepWiki) ([]sweepCall, error) {
-	routes, err := b.routeCalls()
+	routes, err := routeCalls(w)
 	if err != nil {
 		return nil, err
 	}
@@ -94,95 +88,6 @@ func (c sweepCall) preparation() (steps []step) {
 		steps = append(steps, request("PUT /-/files/$FILE A file."))
 	}
 	return append(steps, c.before...)
-}
-
-// routeCalls reads the route table of a node that it starts in this process.
-func (b sweepBench) routeCalls() (calls []sweepCall, err error) {
-	n, err := node.Start(node.Config{Listen: "127.0.0.1:0", Data: filepath.Join(b.dir, "routes"), Name: "routes"})
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range n.Routes() {
-		calls = append(calls, callsOf(r)...)
-	}
-	return calls, n.Close()
-}
-
-var (
-	pathVariable = regexp.MustCompile(`\{(\w+)(?::([^}]*))?\}`)
-	wordChoices  = regexp.MustCompile(`^[a-z_]+(\|[a-z_]+)+$`)
-)
-
-// callsOf returns one call of a route for each word that its path allows, and for a GET one more for each query parameter.
-func callsOf(r route.Route) (calls []sweepCall) {
-	path := strings.Replace(r.Path, route.V1, "~", 1)
-	for _, variable := range pathVariable.FindAllStringSubmatch(path, -1) {
-		if wordChoices.MatchString(variable[2]) {
-			for word := range strings.SplitSeq(variable[2], "|") {
-				chosen := r
-				chosen.Path = strings.Replace(r.Path, variable[0], word, 1)
-				calls = append(calls, callsOf(chosen)...)
-			}
-			return calls
-		}
-	}
-	source := r.Method + " " + pathVariable.ReplaceAllStringFunc(path, shortVariable)
-	isChange := !slices.Contains([]string{http.MethodGet, http.MethodOptions, route.MethodPropfind}, r.Method)
-	values := sampleValues(isChange)
-	line := r.Method + " " + pathVariable.ReplaceAllStringFunc(path, func(variable string) string {
-		name := pathVariable.FindStringSubmatch(variable)[1]
-		return cmp.Or(values[name], name)
-	})
-	if isChange {
-		return []sweepCall{{source: source, do: request(line + queryOf(r, values) + " " + bodyOf(r, values)), isChange: true}}
-	}
-	calls = []sweepCall{{source: source, do: request(line, "Depth: 1")}}
-	for _, p := range r.Query {
-		if value, isKnown := values[p.Name]; isKnown {
-			query := "?" + p.Name + "=" + value
-			calls = append(calls, sweepCall{source: source, detail: query, do: request(line + query)})
-		}
-	}
-	return calls
-}
-
-// shortVariable drops the pattern of a path variable, except for an extension at its end.
-func shortVariable(variable string) string {
-	parts := pathVariable.FindStringSubmatch(variable)
-	if _, extension, found := strings.Cut(parts[2], `\.`); found {
-		return "{" + parts[1] + "}." + extension
-	}
-	return "{" + parts[1] + "}"
-}
-
-// queryOf returns all query parameters of a route that have a sample value.
-func queryOf(r route.Route, values map[string]string) string {
-	var pairs []string
-	for _, p := range r.Query {
-		if value, isKnown := values[p.Name]; isKnown {
-			pairs = append(pairs, p.Name+"="+value)
-		}
-	}
-	return "?" + strings.Join(pairs, "&")
-}
-
-// bodyOf returns the JSON request of a route, with each text field that has a sample value, or else a short text.
-func bodyOf(r route.Route, values map[string]string) string {
-	if len(r.Handler.Request) == 0 {
-		return ""
-	}
-	request := r.Handler.Request[0].Type
-	if request == nil || request.Kind() != reflect.Struct {
-		return "text=$N"
-	}
-	var names []string
-	for _, field := range reflect.VisibleFields(request) {
-		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if field.Type == reflect.TypeFor[string]() || field.Type == reflect.TypeFor[*string]() {
-			names = append(names, name)
-		}
-	}
-	return objectOf(names, values)
 }
 
 // objectOf returns a JSON object with those names that have a sample value.

@@ -17,10 +17,11 @@ import (
 
 // Costs below these count as these: they are noise, and nobody would notice them.
 const (
-	leastCallCPU        = 2 * time.Millisecond
-	leastCallAllocated  = 1e6
-	leastFirstAllocated = 10e6
+	leastCallCPU       = 2 * time.Millisecond
+	leastCallAllocated = 1e6
 )
+
+const shownFirstCalls = 5
 
 // callKind tells how much more a call may cost in a wiki of ten times the size.
 type callKind struct {
@@ -59,10 +60,6 @@ func laterMeasures() []sweepMeasure {
 	}
 }
 
-func firstMeasure() sweepMeasure {
-	return sweepMeasure{"allocated by the first read", "MB", func(t timing) float64 { return max(float64(t.first.allocated), leastFirstAllocated) / 1e6 }}
-}
-
 func (m sweepMeasure) growth(r sweepResult) float64 { return m.of(r.large) / m.of(r.small) }
 
 // isLaterMet reports whether the later calls meet the target of their kind.
@@ -78,8 +75,8 @@ func (b sweepBench) addSweep(results []sweepResult) {
 		for _, m := range laterMeasures() {
 			b.addWorst(kind, m, ofKind)
 		}
-		b.addWorst(kind, firstMeasure(), slices.DeleteFunc(ofKind, func(r sweepResult) bool { return r.call.isChange }))
 	}
+	b.addDearestFirst(timed)
 	b.add(row{work: "pairs of a call and a user that were timed", figure: float64(len(timed))})
 	b.addText(fmt.Sprintf("`~` stands for `/-/api/v1/`, and `*` for any query or arguments.\n\n- **Matches grow** for %s.\n- **The whole wiki** is the job of %s.\n",
 		codeList(callsWithMatches()), codeList(callsOfWholeWiki())))
@@ -95,6 +92,17 @@ func (b sweepBench) addWorst(kind callKind, m sweepMeasure, results []sweepResul
 		}
 		work := fmt.Sprintf("%s, %s: `%s`, %s", kind.name, m.name, r.call, r.role)
 		b.add(row{work, m.of(r.large), m.unit, "a tenth of the pages", m.of(r.small), atMost(kind.bound)})
+	}
+}
+
+// addDearestFirst adds the reads whose first call has cost most beyond a later one. They fill an index or a cache.
+func (b sweepBench) addDearestFirst(timed []sweepResult) {
+	reads := slices.DeleteFunc(slices.Clone(timed), func(r sweepResult) bool { return r.call.isChange || kindOf(r.call) == wholeKind() })
+	surplus := func(r sweepResult) time.Duration { return r.large.first.cpu - r.large.later.cpu }
+	slices.SortStableFunc(reads, func(x, y sweepResult) int { return cmp.Compare(surplus(y), surplus(x)) })
+	for _, r := range reads[:min(len(reads), shownFirstCalls)] {
+		work := fmt.Sprintf("first call, CPU: `%s`, %s", r.call, r.role)
+		b.add(row{work, ms(r.large.first.cpu), "ms", "a tenth of the pages", ms(r.small.first.cpu), target{}})
 	}
 }
 

@@ -34,7 +34,7 @@ func sampleValues(isChange bool) map[string]string {
 
 // sweepSamples returns the calls that the names of arguments do not tell, and those that the sweep must not make.
 func sweepSamples() []sweepCall {
-	return slices.Concat(screenSamples(), routeSamples(), driveSamples(), commandSamples(), skippedCalls())
+	return slices.Concat(screenSamples(), routeSamples(), commandSamples(), skippedCalls())
 }
 
 // sample returns a call that replaces the one which the sweep would make up.
@@ -135,7 +135,8 @@ func routeSamples() []sweepCall {
 	}
 }
 
-func driveSamples() []sweepCall {
+// driveCalls are those of WebDAV, whose methods OpenAPI cannot describe.
+func driveCalls() []sweepCall {
 	const (
 		source = " /-/dav/{path}"
 		lock   = `<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>`
@@ -144,6 +145,7 @@ func driveSamples() []sweepCall {
 	destination := "Destination: $URL/-/dav/Team/Scratch/moved$N.txt"
 	return []sweepCall{
 		getSample("/-/dav/{path}", "/-/dav/Team/Guide.md"),
+		{source: "PROPFIND /-/dav", do: request("PROPFIND /-/dav/", "Depth: 1")},
 		{source: "PROPFIND" + source, do: request("PROPFIND /-/dav/Team/", "Depth: 1")},
 		sample("PUT"+source, request("PUT /-/dav/$FILE Text $N.")),
 		sample("DELETE"+source, request("DELETE /-/dav/$FILE")),
@@ -202,12 +204,13 @@ func commandSamples() []sweepCall {
 	}
 }
 
-// otherCalls are those that have no route, tool or command.
+// otherCalls are those that no list has.
 func otherCalls() []sweepCall {
-	return []sweepCall{
+	return append(driveCalls(), []sweepCall{
 		{source: "a call of a service", do: request("GET /-/call/hello/")},
 		{source: "a new file in a synced folder", do: step{run: syncFile}},
-	}
+		{source: "the routes of writing together", skip: "they need a session, and are timed in [together](#together)"},
+	}...)
 }
 
 func skippedCalls() (calls []sweepCall) {
@@ -227,12 +230,22 @@ func skippedCalls() (calls []sweepCall) {
 	return calls
 }
 
-// callsWithMatches names the calls that find more in a larger wiki.
+// callsWithMatches names the calls that find more in a larger wiki: searches, suggestions, and lists by properties or links.
 func callsWithMatches() []string {
-	return []string{"GET ~search ?q=page"}
+	return []string{
+		"GET ~search ?q=page", "GET /-/search ?q=page", "tool search", "erwik search",
+		"GET ~suggest ?q=page", "GET /-/choose ?q=page",
+		"GET ~wanted *", "GET /-/wanted", "GET ~orphans *", "GET /-/orphans",
+	}
 }
 
-// callsOfWholeWiki names the calls that have to read all pages or their names.
+// callsOfWholeWiki names the calls that have to read all pages, all commits, or the properties of all pages.
 func callsOfWholeWiki() []string {
-	return []string{"erwik export *"}
+	return []string{
+		"erwik export", "GET /-/admin/export.zip *", "erwik backup", "GET ~backup *", "POST /-/admin/backups", "erwik carry",
+		"POST /wiki.git/git-upload-pack clone", "GET /system/sitemap.json", "POST ~erasures *", "POST /-/erase",
+		"POST ~repair", "erwik repair", "POST ~undo", "erwik page undo",
+		"GET /{page} Team/Everything", "GET ~pages ?in=/&sort=title", "GET ~pages ?sort=title", "GET ~pages ?where=status=open",
+		"GET ~pages ?show=owner", "GET ~properties", "erwik page ls", "erwik page ls --sort",
+	}
 }

@@ -46,6 +46,29 @@ func (s *Scope) Has(name string) bool {
 	return true
 }
 
+// MayHaveBelow reports false if nothing below a folder is inside.
+func (s *Scope) MayHaveBelow(folder string) bool {
+	if s.Has(folder) {
+		return true
+	}
+	for border, isInside := range s.borders {
+		if isInside && Contains(folder, border) {
+			return true
+		}
+	}
+	return false
+}
+
+// OutsidePart returns the outermost folder of a page or path below which nothing is inside, or "". A list can jump over it.
+func (s *Scope) OutsidePart(name string) string {
+	for i := range len(name) {
+		if name[i] == '/' && !s.MayHaveBelow(name[:i]) {
+			return name[:i]
+		}
+	}
+	return ""
+}
+
 // Empty reports whether nothing is inside.
 func (s *Scope) Empty() bool { return !s.Has("") && len(s.borders) == 1 }
 

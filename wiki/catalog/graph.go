@@ -214,24 +214,16 @@ type Wanted struct {
 func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 	c.readGraph()
 	defer c.mu.RUnlock()
-	c.visibleWanted().Ascend(func(item listed) bool {
-		if c.pagesBelow(item.name) > 0 { // the links lead to that folder
-			return true
-		}
-		if skip--; skip >= 0 {
-			return true
-		}
-		if more = len(all) == limit; more {
-			return false
-		}
+	skip = min(skip, c.wanted.Len())
+	first := c.mostWanted(skip + limit + 1)
+	for _, item := range first[min(skip, len(first)):min(skip+limit, len(first))] {
 		w := Wanted{Name: page.Name(item.name)}
 		for _, e := range c.linkers(item.name) {
 			w.From = append(w.From, page.Name(e.name))
 		}
 		all = append(all, w)
-		return true
-	})
-	return all, more
+	}
+	return all, len(first) > skip+limit
 }
 
 // Orphans lists pages to which no other page links, ordered by name, after a cursor. An empty
@@ -239,13 +231,11 @@ func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 func (c *Catalog) Orphans(after page.Name, limit int) (all []page.Name, next page.Name) {
 	c.readGraph()
 	defer c.mu.RUnlock()
-	c.visibleOrphans().AscendGreaterOrEqual(listed{name: string(after) + "\x00"}, func(item listed) bool {
+	for _, item := range c.firstOrphans(string(after), limit+1) {
 		if len(all) == limit {
-			next = all[limit-1]
-			return false
+			return all, all[limit-1]
 		}
 		all = append(all, page.Name(item.name))
-		return true
-	})
-	return all, next
+	}
+	return all, ""
 }

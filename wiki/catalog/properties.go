@@ -6,7 +6,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/property"
 )
@@ -22,11 +21,8 @@ func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all 
 	defer c.mu.RUnlock()
 	order := readingOrder{menuView: menuView{c}}
 	all = make([]property.Page, 0, min(c.pagesBelow(folder), most))
-	c.ordered.AscendGreaterOrEqual(&entry{key: collate.Key(prefix)}, func(e *entry) bool {
-		if !strings.HasPrefix(e.name, prefix) {
-			return false
-		}
-		if c.hides(e) || e.builtIn || page.IsTemplate(e.name) && !page.IsTemplate(prefix) {
+	c.ascendVisible(prefix, func(e *entry) bool {
+		if e.builtIn || page.IsTemplate(e.name) && !page.IsTemplate(prefix) {
 			return true
 		}
 		place := e.name

@@ -2,9 +2,11 @@ package catalog
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )
@@ -16,6 +18,27 @@ func (c *Catalog) Within(pages *page.Service, reads, writes *authz.Scope) *Catal
 }
 
 func (c *Catalog) hides(e *entry) bool { return !c.reads.Has(e.name) }
+
+// ascendVisible visits the visible pages whose names begin with a prefix, in their order, until visit returns false. It jumps
+// over hidden folders. The prefix is empty, or ends with a slash. The caller holds the lock.
+func (c *Catalog) ascendVisible(prefix string, visit func(e *entry) (goOn bool)) {
+	for from := (&entry{key: collate.Key(prefix)}); from != nil; {
+		start := from
+		from = nil
+		c.ordered.AscendGreaterOrEqual(start, func(e *entry) bool {
+			if !strings.HasPrefix(e.name, prefix) {
+				return false
+			}
+			if !c.hides(e) {
+				return visit(e)
+			}
+			if folder := c.reads.OutsidePart(e.name); folder != "" {
+				from = &entry{key: collate.Key(folder) + "\x01"}
+			}
+			return from == nil
+		})
+	}
+}
 
 // pagesBelow counts the visible pages below a folder. The caller holds the lock.
 func (c *Catalog) pagesBelow(folder string) int { return c.visibleBelow(folder, c.folders, "") }
@@ -61,34 +84,61 @@ func (c *Catalog) linkers(name string) []*entry {
 	return slices.DeleteFunc(slices.Clone(c.linked[name]), c.hides)
 }
 
-// visibleWanted returns the wanted pages, counting only visible links. The caller holds the lock.
-func (c *Catalog) visibleWanted() *sortedSet[listed] {
-	if c.reads == nil {
-		return c.wanted
+// countLinkers counts the visible pages that link to a name. The caller holds the lock.
+func (c *Catalog) countLinkers(name string) (n int) {
+	if !c.reads.Has(name) {
+		return 0
 	}
-	wanted := newSortedSet(mostLinks)
-	c.wanted.Ascend(func(item listed) bool {
-		if item.links = len(c.linkers(item.name)); item.links > 0 {
-			wanted.ReplaceOrInsert(item)
+	for _, e := range c.linked[name] {
+		if !c.hides(e) {
+			n++
 		}
-		return true
-	})
-	return wanted
+	}
+	return n
 }
 
-// visibleOrphans returns the visible pages to which no visible page links. The caller holds the lock.
-func (c *Catalog) visibleOrphans() *sortedSet[listed] {
-	if c.reads == nil {
-		return c.orphans
-	}
-	orphans := newSortedSet(mostLinks)
-	c.ordered.Ascend(func(e *entry) bool {
-		if !c.hides(e) && e.name != string(starter.Home) && len(c.linkers(e.name)) == 0 {
-			orphans.ReplaceOrInsert(listed{name: e.name})
+// mostWanted returns the first wanted pages, counting only visible links. The caller holds the lock.
+func (c *Catalog) mostWanted(most int) (first []listed) {
+	c.wanted.Ascend(func(item listed) bool {
+		if len(first) == most && mostLinks(first[most-1], item) { // fewer links would only put the rest further behind
+			return false
+		}
+		item.links = c.countLinkers(item.name)
+		if item.links > 0 && c.pagesBelow(item.name) == 0 { // else the links lead to that folder
+			first = withFirst(first, item, most)
 		}
 		return true
 	})
-	return orphans
+	return first
+}
+
+// firstOrphans returns the first visible pages after a name to which no visible page links. The caller holds the lock.
+func (c *Catalog) firstOrphans(after string, most int) (first []listed) {
+	if c.reads == nil {
+		c.orphans.AscendGreaterOrEqual(listed{name: after + "\x00"}, func(item listed) bool {
+			first = append(first, item)
+			return len(first) < most
+		})
+		return first
+	}
+	isVisible := func(e *entry) bool { return !c.hides(e) }
+	c.ascendVisible("", func(e *entry) bool {
+		isInRange := e.name > after && (len(first) < most || e.name < first[most-1].name)
+		if isInRange && e.name != string(starter.Home) && !slices.ContainsFunc(c.linked[e.name], isVisible) {
+			first = withFirst(first, listed{name: e.name}, most)
+		}
+		return true
+	})
+	return first
+}
+
+// withFirst enters an item into a list in the order of [mostLinks], which keeps its first items.
+func withFirst(list []listed, item listed, most int) []listed {
+	at := sort.Search(len(list), func(i int) bool { return mostLinks(item, list[i]) })
+	if at == most {
+		return list
+	}
+	return slices.Insert(list[:min(len(list), most-1)], at, item)
 }
 
 // visibleTags returns the tags of visible pages by their keys. The caller holds the lock.

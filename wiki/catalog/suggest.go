@@ -1,9 +1,12 @@
 package catalog
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -44,8 +47,13 @@ func (c *Catalog) suggest(query string, limit int, archivedLast bool) []Suggesti
 	var best []match
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	c.ordered.Ascend(func(e *entry) bool {
-		if r := e.rank(strings.Join(words, " "), words); r < noMatch && !c.hides(e) {
+	query = strings.Join(words, " ")
+	longest := slices.MaxFunc(words, func(a, b string) int { return len(a) - len(b) })
+	c.ascendVisible("", func(e *entry) bool {
+		if !e.mayHave(longest) {
+			return true
+		}
+		if r := e.rank(query, words); r < noMatch {
 			m := match{r, e}
 			if archivedLast && e.properties.Archived {
 				m.rank += noMatch
@@ -66,9 +74,21 @@ func (c *Catalog) suggest(query string, limit int, archivedLast bool) []Suggesti
 	return all
 }
 
+// mayHave reports false if a page cannot match a word in lower case. Unlike rank, it allocates nothing.
+func (e *entry) mayHave(word string) bool {
+	if len(e.aliases) > 0 || strings.Contains(e.folded, word) {
+		return true
+	}
+	title := make([]byte, 0, 2*maxTitle)
+	for _, r := range e.title {
+		title = utf8.AppendRune(title, unicode.ToLower(r))
+	}
+	return bytes.Contains(title, []byte(word))
+}
+
 // rank rates how well a page matches a query in lower case, and its words.
 func (e *entry) rank(query string, words []string) int {
-	path := strings.ToLower(e.name)
+	path := e.folded
 	rank := rankName(lastPart(path), query, words)
 	if title := strings.ToLower(e.title); title != lastPart(path) {
 		rank = min(rank, rankName(title, query, words))

@@ -217,8 +217,11 @@ func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next 
 // newest lists the pages with wanted heads.
 func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]storage.Head) bool) (pages []Listed, next uint64, err error) {
 	paths, next, err := s.newestPaths(prefix, before, bound(limit), func(p storage.PathHeads) bool {
+		if !wanted(p.Heads) {
+			return false
+		}
 		name, ok := NameOfPath(p.Path)
-		return ok && strings.HasPrefix(string(name), prefix) && wanted(p.Heads)
+		return ok && strings.HasPrefix(string(name), prefix)
 	})
 	for _, p := range paths {
 		name, _ := NameOfPath(p.Path)
@@ -229,23 +232,14 @@ func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]
 
 // newestPaths lists at most limit wanted paths, in the order of NewestPages.
 func (s *Service) newestPaths(prefix string, before uint64, limit int, wanted func(storage.PathHeads) bool) (paths []storage.PathHeads, next uint64, err error) {
-	next, err = s.store.NewestPaths(prefix, before, func(p storage.PathHeads) bool {
-		if !wanted(p) {
-			return true
-		}
-		if len(paths) == limit {
-			return false
-		}
-		paths = append(paths, p)
-		return true
-	})
+	paths, err = s.store.NewestPaths(storage.PathQuery{Prefix: prefix, Before: before, Limit: limit + 1, IsWanted: wanted})
 	if err != nil {
 		return nil, 0, fmt.Errorf("list pages: %w", err)
 	}
-	if next != 0 && len(paths) == limit { // paths after the last one were not checked yet
-		next = paths[limit-1].NewestArrival()
+	if len(paths) <= limit {
+		return paths, 0, nil
 	}
-	return paths, next, nil
+	return paths[:limit], paths[limit-1].NewestArrival(), nil
 }
 
 // NewestConflicts is Conflicts, with the old name of each [Split], in the order of NewestPages. Each call looks at as

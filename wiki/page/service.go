@@ -24,7 +24,7 @@ type Store interface {
 	Changes(q storage.ChangeQuery) ([]storage.Revision, error)
 	FirstArrivalSince(since time.Time) (uint64, error)
 	Paths(prefix, after string, limit int) ([]storage.PathHeads, error)
-	NewestPaths(prefix string, before uint64, fn func(storage.PathHeads) (more bool)) (next uint64, err error)
+	NewestPaths(q storage.PathQuery) ([]storage.PathHeads, error)
 	Diverged(after string, limit int) ([]storage.PathHeads, error)
 	Imported(source, path string) (storage.Hash, bool, error)
 	Arrivals(after uint64, limit int) (all []storage.Arrival, next uint64, err error)

@@ -29,6 +29,9 @@ func (s *Store) paths(after string, limit int, read func(after string, limit int
 	return fill(limit, func(last *storage.PathHeads, limit int) ([]storage.PathHeads, error) {
 		if last != nil {
 			after = last.Path
+			if folder := s.by.Reads.OutsidePart(after); folder != "" && s.hides(after) {
+				after = folder + "/\xff" // no name has this byte
+			}
 		}
 		return read(after, limit)
 	}, func(p storage.PathHeads) bool { return s.hides(p.Path) })
@@ -46,8 +49,9 @@ func (s *Store) Diverged(after string, limit int) ([]storage.PathHeads, error) {
 	return s.paths(after, limit, s.whole.Diverged)
 }
 
-func (s *Store) NewestPaths(prefix string, before uint64, fn func(storage.PathHeads) bool) (next uint64, err error) {
-	return s.whole.NewestPaths(prefix, before, func(p storage.PathHeads) bool { return s.hides(p.Path) || fn(p) })
+func (s *Store) NewestPaths(q storage.PathQuery) ([]storage.PathHeads, error) {
+	q.Filters = s.withReadable(q.Filters)
+	return s.whole.NewestPaths(q)
 }
 
 func (s *Store) History(path string, before uint64, limit int) ([]storage.Revision, error) {
@@ -58,10 +62,16 @@ func (s *Store) History(path string, before uint64, limit int) ([]storage.Revisi
 }
 
 func (s *Store) Changes(q storage.ChangeQuery) ([]storage.Revision, error) {
-	if !s.by.Can(authz.ReadAll) {
-		q.Filters = append(slices.Clip(q.Filters), readablePaths{s})
-	}
+	q.Filters = s.withReadable(q.Filters)
 	return s.redactAll(s.whole.Changes(q))
+}
+
+// withReadable returns some filters, and one for what the principal may read.
+func (s *Store) withReadable(filters storage.PathFilters) storage.PathFilters {
+	if s.by.Can(authz.ReadAll) {
+		return filters
+	}
+	return append(slices.Clip(filters), readablePaths{s})
 }
 
 // readablePaths implements [storage.PathFilter].
@@ -69,18 +79,7 @@ type readablePaths struct{ store *Store }
 
 func (p readablePaths) Has(path string) bool { return !p.store.hides(path) }
 
-func (p readablePaths) MayHaveBelow(folder string) bool {
-	reads := p.store.by.Reads
-	if reads.Has(folder) {
-		return true
-	}
-	for border, isInside := range reads.Borders() {
-		if isInside && authz.Contains(folder, border) {
-			return true
-		}
-	}
-	return false
-}
+func (p readablePaths) MayHaveBelow(folder string) bool { return p.store.by.Reads.MayHaveBelow(folder) }
 
 // FirstArrivalSince has no filter: like LastArrival, it names no page.
 func (s *Store) FirstArrivalSince(since time.Time) (uint64, error) {

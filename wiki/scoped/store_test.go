@@ -98,3 +98,44 @@ func TestChangesBehindHiddenOnes(t *testing.T) {
 		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }
+
+// countingStore counts the paths that are read.
+type countingStore struct {
+	*storage.Store
+	read int
+}
+
+func (s *countingStore) Paths(prefix, after string, limit int) ([]storage.PathHeads, error) {
+	paths, err := s.Store.Paths(prefix, after, limit)
+	s.read += len(paths)
+	return paths, err
+}
+
+func TestPathsJumpOverAClosedFolder(t *testing.T) {
+	whole, _ := outsider(t)
+	want := []string{"A.md", "HR/M/Shared.md", "HR0.md", "Z.md"}
+	var drafts []storage.Draft
+	for _, path := range want {
+		drafts = append(drafts, draft(path, ""))
+	}
+	for i := range 1000 {
+		drafts = append(drafts, draft(fmt.Sprintf("HR/A/%d.md", i), ""), draft(fmt.Sprintf("HR/Z/%d.md", i), ""))
+	}
+	if _, err := whole.Save(t.Context(), drafts...); err != nil {
+		t.Fatal(err)
+	}
+	reads := authz.NewScope(map[string]bool{"HR": false, "HR/M/Shared": true})
+	rita := authz.Principal{Accounts: true, Reads: reads, Grants: authz.Grants(0).If(true, authz.ReadSome)}
+	counting := &countingStore{Store: whole}
+	paths, err := scoped.New(counting, rita).Paths("", "", 10)
+	var got []string
+	for _, p := range paths {
+		got = append(got, p.Path)
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+	if most := 300; counting.read > most {
+		t.Errorf("got %d paths read, want at most %d", counting.read, most)
+	}
+}

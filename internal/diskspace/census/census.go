@@ -45,7 +45,7 @@ type Census struct {
 func Take(ctx context.Context, store *storage.Store) (*Census, error) {
 	c := &Census{byHash: map[storage.Hash]*revision{}, byContent: map[[sha256.Size]byte][]*revision{}}
 	isWanted := func(c *storage.Commit) bool { return c.Kind.HasChunks() || c.Kind == storage.KindDelete }
-	if err := store.Scan(ctx, isWanted, c.add); err != nil {
+	if err := store.Scan(ctx, "", isWanted, c.add); err != nil {
 		return nil, err
 	}
 	heads := c.liveHeads()

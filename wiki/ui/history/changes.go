@@ -25,6 +25,7 @@ type changeReader struct {
 	runs     *lru.Cache[runKey, runSummary]
 	scope    string // identifies what the reader may see
 	filter   changeFilter
+	byOthers []uint64           // arrivals that the author of the filter is known not to have made, in order
 	batch    []storage.Revision // read but not taken
 	from     uint64             // where the next batch begins
 	taken    uint64             // arrival of the last change that was taken or left out
@@ -35,8 +36,8 @@ type changeReader struct {
 
 // readChanges returns an iterator over the changes that match filter and that the reader may see, newest first. This
 // node numbers changes as it stores them; if before is not 0, only changes with a lower number are returned.
-func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
-	return &changeReader{
+func (h *Handler) readChanges(filter changeFilter, before uint64) (r *changeReader, err error) {
+	r = &changeReader{
 		pages:    h.Wiki.Pages,
 		runs:     h.cache.runs,
 		scope:    h.Wiki.Principal.Reads.Key(),
@@ -45,6 +46,19 @@ func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader 
 		left:     maxChanges,
 		erasures: h.Wiki.Pages.Erasures().Now().Serial,
 	}
+	if filter.author != "" {
+		r.byOthers, err = h.Wiki.ByOthers(filter.isBy)
+	}
+	return r, err
+}
+
+// skips reports whether a commit need not be read. It counts as read, so that the request does not go further back for it.
+func (r *changeReader) skips(arrival uint64) bool {
+	_, isByOther := slices.BinarySearch(r.byOthers, arrival)
+	if isByOther {
+		r.left--
+	}
+	return isByOther
 }
 
 // peek returns the next matching change without consuming it, and reads more from the store as needed. It returns nil
@@ -52,7 +66,7 @@ func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader 
 func (r *changeReader) peek() (*storage.Revision, error) {
 	for {
 		if len(r.batch) < renameWithin && !r.end && r.left > 0 {
-			more, err := r.pages.RecentOf(storage.ChangeQuery{Before: r.from, Limit: changesBatch, Filters: r.filter.paths()})
+			more, err := r.pages.RecentOf(storage.ChangeQuery{Before: r.from, Limit: changesBatch, Filters: r.filter.paths(), Skips: r.skips})
 			if err != nil {
 				return nil, err
 			}

@@ -74,7 +74,10 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 		Title: h.Layout.Site() + ": " + filter.title(h.Lang), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
-	changes := h.readChanges(filter, 0)
+	changes, err := h.readChanges(filter, 0)
+	if err != nil {
+		return err
+	}
 	for len(feed.Entries) < feedLength {
 		run, all, err := changes.nextRun()
 		if err != nil {

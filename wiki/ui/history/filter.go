@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -47,14 +48,16 @@ func isWithin(name, folder string) bool {
 }
 
 // hasAuthor reports whether f names no author, or that of the commit c.
-func (f changeFilter) hasAuthor(c *storage.Commit) bool { return f.author == "" || f.isBy(c) }
+func (f changeFilter) hasAuthor(c *storage.Commit) bool {
+	return f.author == "" || f.isBy(c.Author.Name, scoped.SenderOf(c).Name)
+}
 
-// isBy reports whether the commit c matches the author of f, ignoring case. A commit by Ann that the user Bob has
+// isBy reports whether a commit matches the author of f, ignoring case. A commit by Ann that the user Bob has
 // imported or pushed matches "Ann", "Bob", and the byline with both names that lists link to.
-func (f changeFilter) isBy(c *storage.Commit) bool {
-	author := filterName(c.Author.Name)
-	return strings.EqualFold(author, f.author) || strings.EqualFold(scoped.SenderOf(c).Name, f.author) ||
-		strings.EqualFold(scoped.Byline(author, c), f.author)
+func (f changeFilter) isBy(author, sender string) bool {
+	author = filterName(author)
+	return strings.EqualFold(author, f.author) || strings.EqualFold(sender, f.author) ||
+		strings.EqualFold(api.Byline(author, sender), f.author)
 }
 
 // filterName returns how the filter ?author= spells name, the author of a commit. That is name itself, except that

@@ -33,7 +33,10 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	filter := filterOf(r)
 	show := &web.Recent{Chrome: h.Layout.Chrome(r, filter.title(h.Lang)), Filtered: filter != changeFilter{}}
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
-	changes := h.readChanges(filter, before)
+	changes, err := h.readChanges(filter, before)
+	if err != nil {
+		return err
+	}
 	for shown := 0; shown < recentLength; {
 		run, all, err := changes.nextRun()
 		if err != nil {

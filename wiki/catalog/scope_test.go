@@ -1,0 +1,79 @@
+package catalog_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// scopedLists are the answers of a catalog that jump over hidden folders, or stop early.
+type scopedLists struct {
+	Wanted     []catalog.Wanted
+	Orphans    []page.Name
+	Suggested  []catalog.Suggestion
+	Properties []string
+}
+
+// listsOf reads the lists in parts of some length.
+func listsOf(c *catalog.Catalog, length int) (all scopedLists) {
+	for hasMore := true; hasMore; {
+		var part []catalog.Wanted
+		part, hasMore = c.Wanted(len(all.Wanted), length)
+		all.Wanted = append(all.Wanted, part...)
+	}
+	for after, isFirst := page.Name(""), true; isFirst || after != ""; isFirst = false {
+		var part []page.Name
+		part, after = c.Orphans(after, length)
+		all.Orphans = append(all.Orphans, part...)
+	}
+	all.Suggested = c.Suggest("äpfel 1", 1000)
+	pages, _ := c.PropertiesIn("", false, 1000)
+	for _, p := range pages {
+		all.Properties = append(all.Properties, p.Name)
+	}
+	return all
+}
+
+// TestHiddenPagesChangeNoList: a reader gets the lists of a wiki that has only the pages which they may read.
+func TestHiddenPagesChangeNoList(t *testing.T) {
+	folders := []string{"A", "A/B", "A/B/C", "A/b2", "A.B", "Z"}
+	for seed := range uint64(8) {
+		random := rand.New(rand.NewPCG(seed, 3))
+		borders := map[string]bool{"": random.IntN(2) == 0, "Missing": true, "A/B/p1": true}
+		for _, folder := range folders {
+			if random.IntN(2) == 0 {
+				borders[folder] = random.IntN(2) == 0
+			}
+		}
+		reads := authz.NewScope(borders)
+		texts, visible := map[page.Name]string{}, map[page.Name]string{}
+		anyPage := func() string { return fmt.Sprintf("%s/p%d", folders[random.IntN(len(folders))], random.IntN(8)) }
+		for i := range 40 {
+			name, linked := anyPage(), anyPage()
+			text := fmt.Sprintf("# ÄPFEL %d\n\n[[/Missing/m%d]] [[/Missing/m%d]]\n", i, random.IntN(4), random.IntN(12))
+			if reads.Has(linked) {
+				text += "[[/" + linked + "]]\n"
+			}
+			texts[page.Name(name)] = text
+			if reads.Has(name) {
+				visible[page.Name(name)] = text
+			}
+		}
+		whole, pages := catalogOf(t, texts)
+		alone, _ := catalogOf(t, visible)
+		want := listsOf(alone, 1000)
+		if len(want.Properties) != len(visible) {
+			t.Fatalf("seed %d: got %d pages with properties, want %d", seed, len(want.Properties), len(visible))
+		}
+		for _, length := range []int{1, 3, 1000} {
+			if got := listsOf(whole.Within(pages, reads, reads), length); !reflect.DeepEqual(got, want) {
+				t.Errorf("seed %d, parts of %d:\ngot  %v\nwant %v", seed, length, got, want)
+			}
+		}
+	}
+}
