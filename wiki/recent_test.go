@@ -130,12 +130,12 @@ func TestQuietAuthor(t *testing.T) {
 	w.putBy("Bob", "Oldest", "x\n")
 	for _, folder := range []string{"A", "B", "C"} {
 		w.saveMany(folder, "Ann", "", 3500)
-		w.putBy("Bob", "After "+folder, "x\n")
+		w.putBy("Bob", "After"+folder, "x\n")
 	}
 	w.get("/-/recent?author=Eve")
 	read = 0
 	first := w.get("/-/recent?author=bob")
-	if wantBody(t, first, "After C<", "After B<", "After A<"); read > 500 {
+	if wantBody(t, first, "AfterC<", "AfterB<", "AfterA<"); read > 500 {
 		t.Errorf("got %d changes read, want at most 500", read)
 	}
 	older := regexp.MustCompile(`/-/recent\?author=bob&amp;cursor=\d+`).FindString(first.Body.String())
