@@ -115,7 +115,7 @@ func (w *teamWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 	var changes []api.Activity
 	var changesErr error
 	if len(q.Folders) > 0 { // changes concern only those who watch
-		changes, changesErr = w.wiki.RecentEdits(q.Wanted)
+		changes, changesErr = w.wiki.RecentEdits(q.MayBeWatched, q.Wanted)
 	}
 	comments, err := w.team.comments.Activities(q)
 	mentions, mentionsErr := w.team.mentions.Activities(q)

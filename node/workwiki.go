@@ -141,7 +141,7 @@ func (w workWiki) Edited(by authz.Principal, typed string, most int) (pages []wo
 // lastChanges returns somebody's last change under each name, the newest first.
 func (w workWiki) lastChanges(by authz.Principal, typed string) ([]api.Activity, error) {
 	seen := map[string]bool{}
-	return w.wiki.RecentEdits(func(a api.Activity) bool {
+	return w.wiki.RecentEdits(nil, func(a api.Activity) bool {
 		isOwn := a.User == by.User
 		if by.User == "" {
 			isOwn = typed == "" || a.Author == typed

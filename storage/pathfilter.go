@@ -44,11 +44,12 @@ type folderSkipper struct {
 func (s *folderSkipper) keyAfterUnwanted(key []byte) []byte {
 	path := key[1:]
 	folder := path[:bytes.LastIndexByte(path, '/')+1]
-	for i, c := range folder {
-		if c != '/' || bytes.HasPrefix(s.entered, folder[:i+1]) {
-			continue
-		}
-		if !s.filters.mayHaveBelow(string(folder[:i])) {
+	known := 0
+	for known < min(len(folder), len(s.entered)) && folder[known] == s.entered[known] {
+		known++
+	}
+	for i := known; i < len(folder); i++ {
+		if folder[i] == '/' && !s.filters.mayHaveBelow(string(folder[:i])) {
 			return keyAfter(pathKey(nil, keyHeads, string(folder[:i+1])))
 		}
 	}

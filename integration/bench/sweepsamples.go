@@ -99,7 +99,7 @@ func routeSamples() []sweepCall {
 		sample("POST ~move", request(`POST ~move {"from": "$PAGE", "to": "$PAGE-moved", "update_links": true}`)),
 		sample("POST ~restore", request(`POST ~restore {"path": "$PAGE"}`), request("DELETE ~pages/$PAGE?base=current")),
 		sample("POST ~revert", request(`POST ~revert {"path": "Team/Guide", "rev": "$REV", "base": ["current"]}`)),
-		sample("POST ~undo", request(`POST ~undo {"by": "sam", "since": "2020-01-01T00:00:00Z"}`)),
+		sample("GET /-/deleted", "POST ~undo", request(`POST ~undo {"by": "sam", "since": "2020-01-01T00:00:00Z"}`)),
 		sample("PUT /-/files/{path}", request("PUT /-/files/$FILE?base=current Text $N.")),
 		sample("DELETE /-/files/{path}", request("DELETE /-/files/$FILE?base=current")),
 		sample("PUT ~access/rules", rule),

@@ -163,8 +163,10 @@ type ActivityQuery struct {
 	// Only those that mention, answer or comment on the work of User can be wanted, and those below one of Folders since its time.
 	User    string
 	Folders map[string]Moment
-	Wanted  func(Activity) bool
-	Most    int // comments
+	// MayBeWatched is a quick test that passes the pages of all wanted changes.
+	MayBeWatched func(page string) bool
+	Wanted       func(Activity) bool
+	Most         int // comments
 }
 
 // IsComment reports whether ID is that of a comment.

@@ -88,6 +88,12 @@ func (s *Scope) Borders() iter.Seq2[string, bool] {
 	return maps.All(s.borders)
 }
 
+// TopFolder returns the outermost of the [Folders] of a name, apart from the root.
+func TopFolder(name string) string {
+	top, _, _ := strings.Cut(strings.TrimPrefix(name, "-/files/"), "/")
+	return top
+}
+
 // Folders yields the folders that include a page or file: its own name first, and "" last.
 func Folders(name string) iter.Seq[string] {
 	return func(yield func(string) bool) {

@@ -130,7 +130,7 @@ func (l *Lists) Unread(by authz.Principal) ([]api.InboxItem, error) {
 func (l *Lists) candidates(by authz.Principal, i interest) ([]api.Activity, error) {
 	isHidden := func(name string) bool { return !by.CanRead(name) }
 	all, err := l.wiki.Activities(api.ActivityQuery{
-		User: by.User, Folders: i.since, Most: inboxLength,
+		User: by.User, Folders: i.since, Most: inboxLength, MayBeWatched: i.topFolderTest(),
 		Wanted: func(a api.Activity) bool {
 			return (i.until == 0 || a.Arrival <= i.until) && i.mayConcern(a) && by.CanRead(a.Page) && !slices.ContainsFunc(a.WrittenAt, isHidden)
 		},

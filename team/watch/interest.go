@@ -120,6 +120,16 @@ func watched(since map[string]api.Moment, name string, a api.Activity) bool {
 	return false
 }
 
+// topFolderTest returns a test that passes all pages whose changes [interest.mayConcern] does, by their outermost folders.
+func (i interest) topFolderTest() func(page string) bool {
+	tops := map[string]bool{}
+	for folder := range i.ever {
+		tops[authz.TopFolder(folder)] = true
+	}
+	watchesAll := tops[""]
+	return func(page string) bool { return watchesAll || tops[authz.TopFolder(page)] }
+}
+
 // mayConcern is a quick test that passes all that [Lists.concerning] does. It is exact for comments, which come
 // under the present name of their page.
 func (i interest) mayConcern(a api.Activity) bool {

@@ -76,11 +76,12 @@ const maxTitle = 200
 
 // entry is a page, or a file with its name below [page.FilesFolder].
 type entry struct {
-	name   string
-	folded string // the name in lower case; index.add sets it
-	key    string // the order of pages; files have none
-	title  string
-	depth  int32 // how many folders the name has; index.add sets it
+	name        string
+	folded      string // the name in lower case; index.add sets it
+	key         string // the order of pages; files have none
+	title       string
+	foldedTitle string // its key in index.byTitle, or "" if it has no title of its own
+	depth       int32  // how many folders the name has; index.add sets it
 	*content
 }
 

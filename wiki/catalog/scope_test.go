@@ -77,3 +77,23 @@ func TestHiddenPagesChangeNoList(t *testing.T) {
 		}
 	}
 }
+
+func TestSpellings(t *testing.T) {
+	c, pages := catalogOf(t, map[page.Name]string{"HR/Pay": "x", "Lone": "x", "A/Plan": "x", "B/Plan": "x", "Closed/Plan": "x"})
+	if err := c.Load(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	c.Reach(pages.Position())
+	reads := authz.NewScope(map[string]bool{"Closed": false})
+	c = c.Within(pages, reads, reads)
+	for name, want := range map[string]string{"hr": "HR", "HR": "HR", "lone": "Lone", "b/plan": "B/Plan", "closed": "closed", "New": "New"} {
+		if got, err := c.Belongings().Spelling(t.Context(), name); err != nil || got != want {
+			t.Errorf("spelling of %s: got %q and %v, want %q", name, got, err, want)
+		}
+	}
+	for name, want := range map[page.Name][]page.Name{"LONE": {"Lone"}, "a/plan": {"A/Plan"}, "closed/plan": nil, "hr": nil} {
+		if got := c.InAnyCapitals(name); !reflect.DeepEqual(got, want) {
+			t.Errorf("pages like %s: got %q, want %q", name, got, want)
+		}
+	}
+}

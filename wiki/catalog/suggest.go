@@ -1,12 +1,9 @@
 package catalog
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -33,6 +30,19 @@ const (
 // the best first. An empty query matches nothing.
 func (c *Catalog) Suggest(query string, limit int) []Suggestion {
 	return c.suggest(query, limit, false)
+}
+
+// InAnyCapitals returns the visible pages whose names differ from one at most in capitals.
+func (c *Catalog) InAnyCapitals(name page.Name) (names []page.Name) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	alike, _ := c.named("", strings.ToLower(string(name)))
+	for _, e := range alike {
+		if !c.hides(e) {
+			names = append(names, page.Name(e.name))
+		}
+	}
+	return names
 }
 
 func (c *Catalog) suggest(query string, limit int, archivedLast bool) []Suggestion {
@@ -74,24 +84,17 @@ func (c *Catalog) suggest(query string, limit int, archivedLast bool) []Suggesti
 	return all
 }
 
-// mayHave reports false if a page cannot match a word in lower case. Unlike rank, it allocates nothing.
+// mayHave is a quick test that passes all pages which match a word in lower case.
 func (e *entry) mayHave(word string) bool {
-	if len(e.aliases) > 0 || strings.Contains(e.folded, word) {
-		return true
-	}
-	title := make([]byte, 0, 2*maxTitle)
-	for _, r := range e.title {
-		title = utf8.AppendRune(title, unicode.ToLower(r))
-	}
-	return bytes.Contains(title, []byte(word))
+	return strings.Contains(e.folded, word) || strings.Contains(e.foldedTitle, word) || len(e.aliases) > 0
 }
 
 // rank rates how well a page matches a query in lower case, and its words.
 func (e *entry) rank(query string, words []string) int {
 	path := e.folded
 	rank := rankName(lastPart(path), query, words)
-	if title := strings.ToLower(e.title); title != lastPart(path) {
-		rank = min(rank, rankName(title, query, words))
+	if e.foldedTitle != "" {
+		rank = min(rank, rankName(e.foldedTitle, query, words))
 	}
 	for _, alias := range e.aliases {
 		rank = min(rank, rankName(strings.ToLower(alias), query, words))

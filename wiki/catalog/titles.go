@@ -24,8 +24,9 @@ func foldTitle(title string) string {
 }
 
 func (x index) addTitle(e *entry) {
-	if e.hasOwnTitle() {
-		insert(x.byTitle, foldTitle(e.title), e, compare)
+	if e.foldedTitle = ""; e.hasOwnTitle() {
+		e.foldedTitle = foldTitle(e.title)
+		insert(x.byTitle, e.foldedTitle, e, compare)
 	}
 }
 

@@ -70,7 +70,7 @@ func (f BelongingsFinder) isOpenForNoPage(readers *scoped.Plan, file string) boo
 // had, a name beside or above a file with more readers. Beginning with the files spares reading the history of every page.
 func (f BelongingsFinder) suspects(readers *scoped.Plan) []string {
 	filesAt, pages := map[string][]string{}, map[string]bool{}
-	for _, name := range f.Names() {
+	for _, name := range f.NamesIn("") {
 		if !isFile(name) {
 			continue
 		}

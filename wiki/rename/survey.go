@@ -22,8 +22,10 @@ const maxExamined = 10_000
 // BelongingsFinder implements [authz.Belongings].
 type BelongingsFinder struct {
 	Wiki Wiki
-	// Names returns the live pages and files that the caller may read, in any order.
-	Names func() []string
+	// NamesIn returns the pages and files that the caller may read and that a folder contains. The empty folder is the root.
+	NamesIn func(folder string) []string
+	// Spellings returns the names of such pages and files, and of their folders, that differ from one at most in capitals.
+	Spellings func(name string) []string
 }
 
 // survey is one run of [Finder.Survey].
@@ -70,15 +72,12 @@ func hasBorders(rules authz.Rulebook) bool {
 // concernedPages returns the pages in the folder, and those elsewhere whose belongings a change of its rule may open,
 // sorted. Only files in the folder get other readers, so it begins with them, and reads the history of no other page.
 func (s *survey) concernedPages() ([]string, error) {
-	var inside, outside, files []string
-	for _, name := range s.Names() {
-		switch isInside := authz.Contains(s.folder, name); {
-		case isInside && isFile(name):
+	var inside, files []string
+	for _, name := range s.NamesIn(s.folder) {
+		if isFile(name) {
 			files = append(files, name)
-		case isInside:
+		} else {
 			inside = append(inside, name)
-		case !isFile(name):
-			outside = append(outside, name)
 		}
 	}
 	if s.before != s.after && len(files) > 0 {
@@ -87,8 +86,8 @@ func (s *survey) concernedPages() ([]string, error) {
 			return nil, err
 		}
 		leadsInside := s.leadsInside()
-		for _, name := range outside {
-			if !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder)) {
+		for _, name := range s.NamesIn("") {
+			if isFile(name) || authz.Contains(s.folder, name) || !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder)) {
 				continue
 			}
 			if owners[name] || slices.ContainsFunc(s.Wiki.Links.LinkedFiles(page.Name(name)), leadsInside) {

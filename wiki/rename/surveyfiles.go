@@ -5,7 +5,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
@@ -80,18 +79,8 @@ func (f BelongingsFinder) Spelling(ctx context.Context, folder string) (string, 
 	if err := f.Wiki.Links.Await(ctx); err != nil {
 		return "", err
 	}
-	var others []string
-	for _, name := range f.Names() {
-		for above := range authz.Folders(name) {
-			if above == folder {
-				return folder, nil
-			}
-			if strings.EqualFold(above, folder) {
-				others = append(others, above)
-			}
-		}
-	}
-	if len(others) == 0 {
+	others := f.Spellings(folder)
+	if len(others) == 0 || slices.Contains(others, folder) {
 		return folder, nil
 	}
 	return slices.Min(others), nil

@@ -34,9 +34,10 @@ func (log *activityLog) restart(position, readAt uint64) {
 }
 
 // RecentEdits returns the wanted ones of the last changes, the newest first. It checks no rights. wanted gets a save of
-// people who write together once for each of its writers, as if that one were the author.
-func (s *Server) RecentEdits(wanted func(api.Activity) bool) ([]api.Activity, error) {
-	return s.findActivity(func(a api.Activity) bool {
+// people who write together once for each of its writers, as if that one were the author. It gets only the changes of
+// pages that mayBeWanted passes, unless that is nil.
+func (s *Server) RecentEdits(mayBeWanted func(page string) bool, wanted func(api.Activity) bool) ([]api.Activity, error) {
+	return s.findActivity(mayBeWanted, func(a api.Activity) bool {
 		return wanted(a) || slices.ContainsFunc(a.CoAuthors, func(w api.Writer) bool {
 			a.Author, a.User = w.Name, w.User
 			return wanted(a)
@@ -53,7 +54,7 @@ func (s *Server) PrepareRecentEdits() {
 		case <-s.running.Done():
 			return
 		}
-		_, err := s.findActivity(func(api.Activity) bool { return false })
+		_, err := s.findActivity(nil, func(api.Activity) bool { return false })
 		if err != nil && s.running.Err() == nil {
 			s.Log.Error("read the last changes", "err", err)
 		}
@@ -77,16 +78,17 @@ func (v *View) ByOthers(isWanted func(author, sender string) bool) (arrivals []u
 	return arrivals, nil
 }
 
-func (s *Server) findActivity(wanted func(api.Activity) bool) (found []api.Activity, err error) {
+func (s *Server) findActivity(mayBeWanted func(page string) bool, wanted func(api.Activity) bool) (found []api.Activity, err error) {
 	log := &s.activity
 	log.mu.Lock()
 	defer log.mu.Unlock()
 	if err := s.updateActivity(log); err != nil {
 		return nil, err
 	}
-	for _, a := range slices.Backward(log.changes) {
-		if wanted(a) {
-			found = append(found, a)
+	for i := len(log.changes) - 1; i >= 0; i-- {
+		a := &log.changes[i] // copying each would take most of the time
+		if (mayBeWanted == nil || mayBeWanted(a.Page)) && wanted(*a) {
+			found = append(found, *a)
 		}
 	}
 	return found, nil

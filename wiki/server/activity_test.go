@@ -31,7 +31,7 @@ func TestActivityFollowsBans(t *testing.T) {
 	defer s.Close()
 	want := func(when string, count int) {
 		t.Helper()
-		all, err := s.RecentEdits(func(api.Activity) bool { return true })
+		all, err := s.RecentEdits(nil, func(api.Activity) bool { return true })
 		if err != nil || len(all) != count {
 			t.Errorf("%s: %d changes, want %d: %v", when, len(all), count, err)
 		}
@@ -72,7 +72,7 @@ func TestPreparedActivity(t *testing.T) {
 	defer s.Close()
 	s.PrepareRecentEdits()
 	<-s.Catalog.Loaded()
-	all, err := s.RecentEdits(func(api.Activity) bool { return true })
+	all, err := s.RecentEdits(nil, func(api.Activity) bool { return true })
 	if err != nil || len(all) != len(drafts) {
 		t.Errorf("got %d changes and %v, want %d", len(all), err, len(drafts))
 	}

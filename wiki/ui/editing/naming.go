@@ -48,9 +48,9 @@ func TwinOf(pages *page.Service, names *catalog.Catalog, name page.Name) page.Na
 	if pages.Exists(string(name)) {
 		return ""
 	}
-	for _, s := range names.Suggest(string(name), 3) {
-		if strings.EqualFold(string(s.Name), string(name)) && pages.IsLive(s.Name) {
-			return s.Name
+	for _, twin := range names.InAnyCapitals(name) {
+		if pages.IsLive(twin) {
+			return twin
 		}
 	}
 	return ""
