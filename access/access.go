@@ -56,8 +56,8 @@ type Config struct {
 	Open bool
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
-	// Joining and Stuck run for each request; see [directory.Doubts]. Nil means never.
-	Joining, Stuck func() bool
+	// Joining, Restored and Stuck run for each request; see [directory.Doubts]. Nil means never.
+	Joining, Restored, Stuck func() bool
 	// HashMemory is the cost of a password's hash in KiB. Zero means [password.Memory]; only tests may differ.
 	HashMemory uint32
 	Logger     *slog.Logger
@@ -92,7 +92,7 @@ func Open(cfg Config) *Control {
 	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{directory.RecordPrefix}, cfg.Audited...))
 	c.Directory = directory.Open(directory.Config{
 		Store: cfg.Store, PageName: cfg.PageName,
-		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
+		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Restored: cfg.Restored, Stuck: cfg.Stuck,
 		Logger: cfg.Logger, Clock: cfg.Clock,
 	})
 	signer := ticket.NewSigner(cfg.Store, cfg.Clock)

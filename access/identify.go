@@ -21,6 +21,8 @@ func (c *Control) Identify(r *http.Request, creds authz.Credentials) authz.Princ
 	anonymous := p.User == "" && !creds.EditToken
 	switch {
 	case creds.Operator || p.Refusal != nil:
+	case doubts.Restored && anonymous:
+		return refused(directory.ErrRestored, p.Can(authz.Monitor))
 	case doubts.Joining && anonymous:
 		return withoutEdits(p)
 	case doubts.Stuck && p.Accounts && !anonymous:

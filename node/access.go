@@ -83,7 +83,7 @@ func (n *Node) openAccess() error {
 		SSO: sso.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
-		Joining: func() bool { return n.awaitsWiki() || n.restore.lasts() }, Stuck: n.stuck,
+		Joining: n.awaitsWiki, Restored: n.restore.lasts, Stuck: n.stuck,
 		EverHeld: func(folder string) (bool, error) { return n.wiki.Readers.EverHeld(folder) }, // the wiki opens later
 		Audited:  append(notify.RecordPrefixes(), runtime.RecordPrefix, runtime.CommandRecordPrefix, ledger.RecordPrefix),
 		Open:     n.cfg.Open, MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,

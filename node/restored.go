@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// A backup that lets visitors edit may be older than the rules of its wiki. So a node that was restored from one, and is
-// told to join, takes no edits of visitors until it has heard from the mesh. Without --join it cannot wait: it may be
+// A backup that lets visitors in may be older than the rules of its wiki. So a node that was restored from one, and is
+// told to join, admits no visitors until it has heard from the mesh. Without --join it cannot wait: it may be
 // the last node of an open wiki. For the same reason the wait has a limit: a node that is cut off takes edits.
 
 // restoreWait is that limit, from each start on.
@@ -36,7 +36,7 @@ func (d *restoreDoubt) begin() error {
 		return err
 	}
 	visitor := n.access.Identify(nil, authz.Credentials{Unlocked: n.cfg.EditToken == "", Locality: authz.Local})
-	if !visitor.Can(authz.EditSome) || len(n.cfg.Join) == 0 {
+	if !visitor.Can(authz.ReadSome) || len(n.cfg.Join) == 0 {
 		d.forget()
 		return nil
 	}
@@ -74,10 +74,10 @@ func (d *restoreDoubt) findings() []api.Finding {
 	}
 	if !isWaiting {
 		return []api.Finding{directory.Finding(api.LevelNote,
-			"this node was restored, has not reached its mesh, and takes edits of visitors, although the wiki may have been closed since the backup",
+			"this node was restored, has not reached its mesh, and admits visitors, although the wiki may have been closed since the backup",
 			"name a running node with --join. If no other node is left, start this one without --join")}
 	}
 	return []api.Finding{directory.Finding(api.LevelNote,
-		"this node was restored, and takes no edits of visitors until it has caught up with its mesh, which may have closed the wiki",
+		"this node was restored, and admits no visitors until it has caught up with its mesh, which may have closed the wiki",
 		"wait, or name a running node with --join. If no other node is left, start this one without --join")}
 }

@@ -63,9 +63,10 @@ func TestRestoredNodeTakesNoVisitorsBeforeItHasTheRules(t *testing.T) {
 				for range 2 { // a restart does not end the wait
 					n := start(t, cfg)
 					caller{t, n, nil}.want(503, "PUT", "pages/Anonymous", `{"text": "x"}`, "joining")
+					caller{t, n, nil}.want(503, "GET", "pages/Early", "", "admits no visitors")
 					caller{t, n, nil}.want(503, "GET", "/-/readyz", "", "not ready")
 					awaitDiagnosis(t, n, "the node is ready", false)
-					awaitDiagnosis(t, n, "takes no edits of visitors", true)
+					awaitDiagnosis(t, n, "admits no visitors", true)
 					stop(t, n)
 				}
 

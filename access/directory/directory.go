@@ -35,10 +35,10 @@ type Config struct {
 	SingleSignOn bool
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
-	// Joining and Stuck give the [Doubts]. Nil means never.
-	Joining, Stuck func() bool
-	Logger         *slog.Logger
-	Clock          func() time.Time
+	// Joining, Restored and Stuck give the [Doubts]. Nil means never.
+	Joining, Restored, Stuck func() bool
+	Logger                   *slog.Logger
+	Clock                    func() time.Time
 }
 
 // Directory is safe for concurrent use. Its writes check nothing: call those that depend on a state inside

@@ -51,8 +51,8 @@ func AdvertisedAddress(dir string) (host, port string, ok bool) {
 }
 
 // NearestAddress returns the address at which a command should ask the node with the data directory dir: the listening address
-// if both share a loopback interface, and otherwise [Advertised]. The command would send the operator key unencrypted
-// to an advertised address, and many routers do not lead that address back inside.
+// if both share a loopback interface, and otherwise [AdvertisedAddress]. Many routers do not lead an
+// advertised address back inside, and a command sends the operator key there only within a private network.
 func NearestAddress(dir string) (host, port string, ok bool) {
 	text, err := os.ReadFile(filepath.Join(dir, ListenName))
 	address, network, _ := strings.Cut(string(text), "\n")

@@ -111,6 +111,9 @@ func (env *Env) APIWith(sent credential.Credential) *apiclient.Client {
 	if sent.Type == credential.Login {
 		client.HTTP = credential.Origin(sent.From).Client()
 	}
+	if sent.Type == credential.OperatorKey && env.Node == env.foundNode {
+		client.HTTP = nearbyClient()
+	}
 	return client
 }
 

@@ -30,6 +30,7 @@ type Env struct {
 
 	Minimum apiclient.Minimum // for all clients of the command
 
+	foundNode  string    // the URL that UseNodeOf has read from a data directory
 	lagWarning sync.Once // see warnOfLag
 }
 

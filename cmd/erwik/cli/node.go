@@ -29,6 +29,7 @@ func (env *Env) findNode(c *cobra.Command) {
 func (env *Env) UseNodeOf(data string) {
 	if host, port, ok := datadir.NearestAddress(data); ok {
 		env.Node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
+		env.foundNode = env.Node
 	}
 }
 
