@@ -99,7 +99,7 @@ func routeSamples() []sweepCall {
 		sample("POST ~move", request(`POST ~move {"from": "$PAGE", "to": "$PAGE-moved", "update_links": true}`)),
 		sample("POST ~restore", request(`POST ~restore {"path": "$PAGE"}`), request("DELETE ~pages/$PAGE?base=current")),
 		sample("POST ~revert", request(`POST ~revert {"path": "Team/Guide", "rev": "$REV", "base": ["current"]}`)),
-		sample("GET /-/deleted", "POST ~undo", request(`POST ~undo {"by": "sam", "since": "2020-01-01T00:00:00Z"}`)),
+		sample("POST ~undo", request(`POST ~undo {"by": "sam", "since": "2020-01-01T00:00:00Z"}`)),
 		sample("PUT /-/files/{path}", request("PUT /-/files/$FILE?base=current Text $N.")),
 		sample("DELETE /-/files/{path}", request("DELETE /-/files/$FILE?base=current")),
 		sample("PUT ~access/rules", rule),
@@ -192,7 +192,7 @@ func commandSamples() []sweepCall {
 		commandSample("group add", "g$N sam"),
 		commandSample("group rm", "g$N", command("group add g$N sam")),
 		commandSample("kv get", "shelf key"),
-		commandSample("kv rm", "shelf k$N", command("kv put shelf k$N v")),
+		commandSample("kv rm", "shelf k$N", request("PUT ~kv/shelf/k$N A value.")),
 		commandSample("logs", "hello"),
 		commandSample("service logs", "hello"),
 		commandSample("service register", "echo --address 127.0.0.1:9"),
@@ -239,12 +239,12 @@ func callsWithMatches() []string {
 	}
 }
 
-// callsOfWholeWiki names the calls that have to read all pages, all commits, or the properties of all pages.
+// callsOfWholeWiki names the calls that have to read all pages or commits, or the heads or properties of all pages.
 func callsOfWholeWiki() []string {
 	return []string{
 		"erwik export", "GET /-/admin/export.zip *", "erwik backup", "GET ~backup *", "POST /-/admin/backups", "erwik carry",
 		"POST /wiki.git/git-upload-pack clone", "GET /system/sitemap.json", "POST ~erasures *", "POST /-/erase",
-		"POST ~repair", "erwik repair", "POST ~undo", "erwik page undo",
+		"POST ~repair", "erwik repair", "GET /-/deleted", "GET /-/access ?page=Library", "POST ~undo", "erwik page undo",
 		"GET /{page} Team/Everything", "GET ~pages ?in=/&sort=title", "GET ~pages ?sort=title", "GET ~pages ?where=status=open",
 		"GET ~pages ?show=owner", "GET ~properties", "erwik page ls", "erwik page ls --sort",
 	}
