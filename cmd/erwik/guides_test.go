@@ -69,3 +69,33 @@ func TestHelpAnswersQuestions(t *testing.T) {
 		}
 	}
 }
+
+// TestHelpOfCommandLeadsToGuides: words that name a command get its usage, and below that three sections of the guides.
+func TestHelpOfCommandLeadsToGuides(t *testing.T) {
+	help := func(words string) (usage, related string) {
+		t.Helper()
+		var out strings.Builder
+		args := append([]string{"help"}, strings.Fields(words)...)
+		if status := run(t.Context(), args, func(string) string { return "" }, nil, &out, &out); status != 0 {
+			t.Errorf("help %s: status %d: %s", words, status, &out)
+		}
+		usage, related, _ = strings.Cut(out.String(), "\nIn the manual:\n")
+		return usage, related
+	}
+	for words, want := range map[string]string{
+		"service logs": "erwik help logs.md",
+		"backup":       "erwik help backup.md",
+		"user rm":      "erwik help access.md#remove-or-delete-a-user",
+	} {
+		usage, related := help(words)
+		if !strings.Contains(usage, "Usage:\n  erwik "+words) {
+			t.Errorf("help %s does not begin with the usage:\n%s", words, usage)
+		}
+		if strings.Count(related, "erwik help ") != 3 || !strings.Contains(related, want) || strings.Contains(related, "cli.md") {
+			t.Errorf("help %s: want three sections, with %q and without cli.md:\n%s", words, want, related)
+		}
+	}
+	if _, related := help(""); related != "" {
+		t.Errorf("the overview names sections:\n%s", related)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -45,15 +46,42 @@ func printMatches(w io.Writer, query string) error {
 		return cli.Usage(fmt.Errorf("help %q: unknown command, and no section of the manual matches; "+
 			"see erwik help, or erwik help manual for the guides", query))
 	}
+	text := matchList(matches, "")
+	if more {
+		text += "More sections match. The best come first.\n"
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+// relatedSections is how many sections of the manual "erwik help" names below the help of a command.
+const relatedSections = 3
+
+// printRelated writes the sections of the manual that best match words, the name of a command, to w. Somebody who types
+// "erwik help service logs" may want a guide, and not the flags. It writes nothing if no section matches.
+func printRelated(w io.Writer, words string) error {
+	matches, _ := manual.Search(docs.Files(), words)
+	matches = slices.DeleteFunc(matches, repeatsHelp)
+	if len(matches) == 0 {
+		return nil
+	}
+	_, err := io.WriteString(w, "\nIn the manual:\n"+matchList(matches[:min(len(matches), relatedSections)], "  "))
+	return err
+}
+
+// repeatsHelp reports whether match is in cli.md, which is made from the help of the commands.
+func repeatsHelp(match manual.Heading) bool {
+	page, _, _ := strings.Cut(match.Address, "#")
+	return page == manual.Path+"/cli"
+}
+
+// matchList returns two lines for each match, behind indent: its heading, and the command that prints its section.
+func matchList(matches []manual.Heading, indent string) string {
 	var b strings.Builder
 	for _, match := range matches {
-		fmt.Fprintf(&b, "%s\n    %s\n", match, manual.Command(match.Address))
+		fmt.Fprintf(&b, "%s%s\n%s    %s\n", indent, match, indent, manual.Command(match.Address))
 	}
-	if more {
-		b.WriteString("More sections match. The best come first.\n")
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return b.String()
 }
 
 // guideList returns the text of "erwik help manual". A guide that has the name of a command below root is listed with

@@ -75,7 +75,7 @@ func Add(root *cobra.Command, shortNames []string) {
 }
 
 // addGuides extends "erwik help" to cover the built-in manual. If the argument is not a command, help prints the guide
-// of that name, or else searches all guides.
+// of that name, or else searches all guides. Below the help of a command, it names the sections that match best.
 func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
@@ -92,7 +92,10 @@ func addGuides(root *cobra.Command) {
 			return printGuide(c.OutOrStdout(), root, strings.Join(args, " "))
 		}
 		topic.InitDefaultHelpFlag()
-		return topic.Help()
+		if err := topic.Help(); err != nil {
+			return err
+		}
+		return printRelated(c.OutOrStdout(), strings.Join(args, " "))
 	}
 }
 
