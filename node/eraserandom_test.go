@@ -157,7 +157,7 @@ func (w *erasingWorld) erase(c caller, request api.EraseRequest) {
 func (w *erasingWorld) noteSaves() {
 	hasContent := func(c *storage.Commit) bool { return c.Erasable() && c.Kind != storage.KindDelete }
 	for _, c := range w.nodes {
-		err := c.node.store.Scan(w.t.Context(), "", hasContent, func(r storage.Revision, _ []byte) error {
+		err := c.node.store.Scan(w.t.Context(), nil, hasContent, func(r storage.Revision, _ []byte) error {
 			if _, known := w.saved[r.Hash]; known {
 				return nil
 			}

@@ -164,7 +164,7 @@ func (e *stubbing) keepSharedChunks(ctx context.Context) error {
 		return nil
 	}
 	hasChunks := func(c *Commit) bool { return c.Kind.HasChunks() }
-	return e.s.Scan(ctx, "", hasChunks, func(r Revision, content []byte) error {
+	return e.s.Scan(ctx, nil, hasChunks, func(r Revision, content []byte) error {
 		if !e.files[r.Arrival] {
 			e.keep(content)
 		}

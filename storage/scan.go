@@ -1,27 +1,30 @@
 package storage
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/storage/format"
 )
 
-// Scan calls fn with the valid commits that want accepts among those whose paths begin with prefix, by path and arrival, as of one moment. These include
+// Scan calls fn with the valid commits that want accepts, by path and arrival, as of one moment. These include
 // revoked and hidden ones, unmasked. want gets a commit without its hash. The content is valid until fn returns.
 //
-// It reads all their log entries, so it is for rare work.
-func (s *Store) Scan(ctx context.Context, prefix string, want func(*Commit) bool, fn func(r Revision, content []byte) error) (err error) {
+// It reads the log entries of the paths that wantPath accepts. If that is nil it reads all, and unpacks all texts, among
+// which the entries lie; that is for rare work.
+func (s *Store) Scan(ctx context.Context, wantPath func(string) bool, want func(*Commit) bool, fn func(r Revision, content []byte) error) (err error) {
 	if !s.db.beginCall() {
 		return ErrClosed
 	}
 	defer s.db.endCall()
-	first := pathKey(nil, keyPage, prefix)
-	entries, err := newIterator(s.db, first, keyAfter(first))
+	entries, err := newIterator(s.db, []byte{keyPage}, []byte{keyPage + 1})
 	if err != nil {
 		return s.db.wrapError(err)
 	}
@@ -31,6 +34,41 @@ func (s *Store) Scan(ctx context.Context, prefix string, want func(*Commit) bool
 		return s.db.wrapError(err)
 	}
 	defer func() { err = errors.Join(err, s.db.wrapError(contents.Close())) }()
+	if wantPath == nil {
+		return scanEntries(ctx, s, entries, contents, want, fn)
+	}
+	entries.SetBounds([]byte{keyArrival}, []byte{keyArrival + 1})
+	paths, err := arrivedPaths(entries, wantPath)
+	if err != nil {
+		return s.db.wrapError(err)
+	}
+	for _, path := range paths {
+		first := append(pathKey(nil, keyPage, path), 0)
+		entries.SetBounds(first, keyAfter(first))
+		if err := scanEntries(ctx, s, entries, contents, want, fn); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// arrivedPaths returns the wanted paths of some arrivals, sorted.
+func arrivedPaths(arrivals *pebble.Iterator, wantPath func(string) bool) ([]string, error) {
+	paths := map[string]bool{}
+	for ok := arrivals.First(); ok; ok = arrivals.Next() {
+		a, err := parseArrival(arrivals.Value())
+		if err != nil {
+			return nil, err
+		}
+		if wantPath(a.path) {
+			paths[a.path] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(paths)), arrivals.Error()
+}
+
+// scanEntries is Scan within the bounds of entries.
+func scanEntries(ctx context.Context, s *Store, entries, contents *pebble.Iterator, want func(*Commit) bool, fn func(Revision, []byte) error) error {
 	for ok := entries.First(); ok && ctx.Err() == nil; {
 		key := entries.Key() // it ends with: 0, part, arrival (8 bytes)
 		if len(key) < 11 {
@@ -49,7 +87,7 @@ func (s *Store) Scan(ctx context.Context, prefix string, want func(*Commit) bool
 		}
 		ok = entries.Next()
 	}
-	return ctx.Err()
+	return cmp.Or(s.db.wrapError(entries.Error()), ctx.Err()) // new bounds would clear the error
 }
 
 // visitEntry completes a log entry for Scan.

@@ -244,7 +244,7 @@ func callsOfWholeWiki() []string {
 	return []string{
 		"erwik export", "GET /-/admin/export.zip *", "erwik backup", "GET ~backup *", "POST /-/admin/backups", "erwik carry",
 		"POST /wiki.git/git-upload-pack clone", "GET /system/sitemap.json", "POST ~erasures *", "POST /-/erase",
-		"POST ~repair", "erwik repair", "GET /-/deleted", "GET /-/access ?page=Library", "POST ~undo", "erwik page undo",
+		"GET ~doctor", "erwik doctor", "POST ~repair", "erwik repair", "GET /-/deleted", "GET /-/access ?page=Library", "POST ~undo", "erwik page undo",
 		"GET /{page} Team/Everything", "GET ~pages ?in=/&sort=title", "GET ~pages ?sort=title", "GET ~pages ?where=status=open",
 		"GET ~pages ?show=owner", "GET ~properties", "erwik page ls", "erwik page ls --sort",
 	}

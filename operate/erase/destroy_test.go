@@ -84,7 +84,7 @@ func wantDone(t *testing.T, s *Service) {
 	t.Helper()
 	noError(t, s.carryOut(t.Context()))
 	var all strings.Builder
-	noError(t, s.cfg.Store.Scan(t.Context(), "", func(*storage.Commit) bool { return true }, func(_ storage.Revision, content []byte) error {
+	noError(t, s.cfg.Store.Scan(t.Context(), nil, func(*storage.Commit) bool { return true }, func(_ storage.Revision, content []byte) error {
 		all.Write(content)
 		return nil
 	}))

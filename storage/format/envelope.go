@@ -18,7 +18,7 @@ const (
 )
 
 const (
-	AllRecords      = systemFolder + "records/" // begins the path of each record
+	recordFolder    = systemFolder + "records/"
 	envelopeVersion = 1
 	envelopeHeader  = 1 + 8 + 2 + 1
 )
@@ -34,7 +34,7 @@ type Envelope struct {
 }
 
 // RecordFolder begins the paths of all records of a type.
-func RecordFolder(recordType string) string { return AllRecords + recordType + "/" }
+func RecordFolder(recordType string) string { return recordFolder + recordType + "/" }
 
 // RecordPath returns the path of a record. It holds a hash of the key, because paths appear in events.
 func RecordPath(recordType, key string) string {
@@ -95,7 +95,7 @@ func checkRecord(c *Commit, content []byte) error {
 	if err != nil {
 		return err
 	}
-	recordType, _, _ := strings.Cut(strings.TrimPrefix(c.Path, AllRecords), "/")
+	recordType, _, _ := strings.Cut(strings.TrimPrefix(c.Path, recordFolder), "/")
 	if len(c.Parents) != 0 || c.Path != RecordPath(recordType, e.Key) {
 		return fmt.Errorf("%w: a record has no parents, and the path of its type and key", ErrInvalid)
 	}

@@ -67,6 +67,14 @@ func (k Kind) HasChunks() bool { return kinds[k].chunks }
 // ListedPath reports whether a path can belong to a page or a file.
 func ListedPath(path string) bool { return !strings.HasPrefix(path, systemFolder) }
 
+// MayHaveChunks reports whether a path can belong to a file or a push.
+func MayHaveChunks(path string) bool {
+	return ListedPath(path) && !strings.HasSuffix(path, PageSuffix) || strings.HasPrefix(path, pushFolder)
+}
+
+// IsRecordPath reports whether a path can belong to a record.
+func IsRecordPath(path string) bool { return strings.HasPrefix(path, recordFolder) }
+
 // CheckContent returns the first rule of its kind that c breaks.
 func (c *Commit) CheckContent(content []byte) error {
 	rules, known := kinds[c.Kind]

@@ -90,7 +90,7 @@ func (m *Main) planErasure(ctx context.Context, t *traces, saveArchives func(con
 func (p *plan) searchPushes(ctx context.Context) error {
 	store := p.m.cfg.Store
 	isPush := func(c *storage.Commit) bool { return c.Kind == storage.KindPush }
-	err := store.Scan(ctx, "", isPush, func(r storage.Revision, _ []byte) error {
+	err := store.Scan(ctx, nil, isPush, func(r storage.Revision, _ []byte) error {
 		if !store.Erased().Has(r.Hash) {
 			p.pushes = append(p.pushes, r)
 		}

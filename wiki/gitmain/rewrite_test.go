@@ -88,7 +88,7 @@ func (s *scenario) step() {
 
 // eraseMerges erases the packs of merges of orphans, which may have erased edits.
 func (s *scenario) eraseMerges() {
-	s.must(s.store.Scan(s.t.Context(), "", func(c *storage.Commit) bool { return c.Kind == storage.KindPush }, func(r storage.Revision, _ []byte) error {
+	s.must(s.store.Scan(s.t.Context(), nil, func(c *storage.Commit) bool { return c.Kind == storage.KindPush }, func(r storage.Revision, _ []byte) error {
 		s.hidden[r.Hash] = storage.Erasure{By: "admin"}
 		return nil
 	}))

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Use says why a revision is kept. The lower use is the stronger reason.
@@ -40,12 +41,12 @@ type Census struct {
 	byContent map[[sha256.Size]byte][]*revision
 }
 
-// Take reads the whole history of store, so it is for rare work. It uses one snapshot and nothing else, because a file
+// Take reads the history of all files and pushes, and no page. It uses one snapshot and nothing else, because a file
 // that is renamed between two reads would look deleted.
 func Take(ctx context.Context, store *storage.Store) (*Census, error) {
 	c := &Census{byHash: map[storage.Hash]*revision{}, byContent: map[[sha256.Size]byte][]*revision{}}
 	isWanted := func(c *storage.Commit) bool { return c.Kind.HasChunks() || c.Kind == storage.KindDelete }
-	if err := store.Scan(ctx, "", isWanted, c.add); err != nil {
+	if err := store.Scan(ctx, format.MayHaveChunks, isWanted, c.add); err != nil {
 		return nil, err
 	}
 	heads := c.liveHeads()

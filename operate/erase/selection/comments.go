@@ -20,7 +20,7 @@ func (s *Selection) addComments(ctx context.Context) error {
 	if s.Kind == api.EraseFile || s.Tidies() {
 		return nil
 	}
-	return s.scanBelow(ctx, format.AllRecords, only(storage.KindRecord), func(r storage.Revision, content []byte) error {
+	return s.scanPaths(ctx, format.IsRecordPath, only(storage.KindRecord), func(r storage.Revision, content []byte) error {
 		e, err := format.ParseEnvelope(content)
 		if err != nil {
 			return err

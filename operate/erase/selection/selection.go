@@ -186,15 +186,15 @@ func (s *Selection) LeaveUnseen(commits []storage.Hash) error {
 
 // scan visits the erasable commits that are no stubs. A search for late copies gets only those that were not searched.
 func (s *Selection) scan(ctx context.Context, want func(storage.Kind) bool, visit func(storage.Revision, []byte) error) error {
-	return s.scanBelow(ctx, "", want, visit)
+	return s.scanPaths(ctx, nil, want, visit)
 }
 
-// scanBelow is scan for the paths that begin with prefix.
-func (s *Selection) scanBelow(ctx context.Context, prefix string, want func(storage.Kind) bool, visit func(storage.Revision, []byte) error) error {
+// scanPaths is scan for the paths that wantPath accepts.
+func (s *Selection) scanPaths(ctx context.Context, wantPath func(string) bool, want func(storage.Kind) bool, visit func(storage.Revision, []byte) error) error {
 	wanted := func(c *storage.Commit) bool {
 		return want(c.Kind) && c.Erasable() && !c.Erased && (s.earlier == nil || !s.earlier.Seen.Has(c))
 	}
-	return s.store.Scan(ctx, prefix, wanted, func(r storage.Revision, content []byte) error {
+	return s.store.Scan(ctx, wantPath, wanted, func(r storage.Revision, content []byte) error {
 		if len(s.Targets) > MaxCommits {
 			return ErrTooMany
 		}

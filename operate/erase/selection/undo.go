@@ -88,7 +88,7 @@ func (f Selector) CleanAgain(ctx context.Context, e *ledger.Erasure) error {
 	u := f.newUndo(e, cleaningBy(e.First().Commit.Author.Name))
 	u.isMeant = func(c *storage.Commit) bool { return IsRestoration(c, e) }
 	var restored []storage.Hash
-	err := f.Store.Scan(ctx, "", u.isMeant, func(r storage.Revision, _ []byte) error {
+	err := f.Store.Scan(ctx, nil, u.isMeant, func(r storage.Revision, _ []byte) error {
 		restored = append(restored, r.Hash)
 		return nil
 	})
