@@ -57,15 +57,21 @@ type section struct {
 	found                int // words of the query
 }
 
+// Index has the words of all sections of a manual. It is safe for concurrent use.
+type Index struct{ sections []section }
+
+// NewIndex reads a whole manual, which takes about a tenth of a second.
+func NewIndex(files fs.FS) Index { return Index{allSections(files)} }
+
 // Search returns the sections that have at least half of the words of query, the best first, and whether it has left
 // some out. A word counts more the fewer sections have it, most in a heading, and less as a synonym. Tasks come before
 // rules, and a guide that is about a word before one that only mentions it. Among equals, the order is that of the
-// index. There is no index of words: reading the whole manual takes about a tenth of a second.
-func Search(files fs.FS, query string) (matches []Heading, more bool) {
+// manual's contents.
+func (x Index) Search(query string) (matches []Heading, more bool) {
 	if len(query) > maxQueryBytes || len(stemsOf(query)) == 0 {
 		return nil, false
 	}
-	return bestOf(allSections(files), query)
+	return bestOf(slices.Clone(x.sections), query)
 }
 
 // allSections returns the sections of all guides, in the order of the index.
@@ -83,7 +89,7 @@ func allSections(files fs.FS) (sections []section) {
 	return sections
 }
 
-// bestOf is [Search] among sections, which it overwrites.
+// bestOf is [Index.Search] among sections, which it overwrites.
 func bestOf(sections []section, query string) (matches []Heading, more bool) {
 	stems := slices.Compact(slices.Sorted(slices.Values(stemsOf(query))))
 	for _, stem := range stems {
