@@ -30,7 +30,7 @@ const picturesFolder = "images/"
 
 // HelpRoutes returns the routes of the manual.
 func HelpRoutes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
-	h := handler{renderer, writer, sync.OnceValue(func() manual.Index { return manual.NewIndex(docs.Files()) })}
+	h := handler{renderer, writer, sync.OnceValue(func() manual.Searcher { return manual.NewSearcher(docs.Files()) })}
 	return []route.Route{{
 		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual, or searches it.",
 		Query:      []route.Param{route.String("q", "Words to find in the manual.")},
@@ -46,7 +46,7 @@ func HelpRoutes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
 type handler struct {
 	renderer *markdown.Renderer
 	writer   *web.Writer
-	index    func() manual.Index // read at the first search, since anybody may search
+	searcher func() manual.Searcher // read at the first search, since anybody may search
 }
 
 func (h handler) serve(c route.Call) error {
@@ -70,7 +70,7 @@ func (h handler) serve(c route.Call) error {
 	show.Topic, show.NotFound = topic, !found
 	show.Query = c.Query("q")
 	if show.Query != "" {
-		show.Matches, show.MoreMatches = h.index().Search(show.Query)
+		show.Matches, show.MoreMatches = h.searcher().Search(show.Query)
 	}
 	return screens.Respond(c.W, c.R, status, h.writer.In(c.Language()), show)
 }

@@ -68,12 +68,12 @@ func TestSearch(t *testing.T) {
 		"the ?":                       "",
 		strings.Repeat("https ", 100): "",
 	} {
-		matches, more := NewIndex(smallManual()).Search(query)
+		matches, more := NewSearcher(smallManual()).Search(query)
 		if got := addressesOf(matches); got != want || more {
 			t.Errorf("%q finds %q (more: %v), want only %q", query, got, more, want)
 		}
 	}
-	if matches, more := NewIndex(smallManual()).Search("row"); len(matches) != maxMatches || !more {
+	if matches, more := NewSearcher(smallManual()).Search("row"); len(matches) != maxMatches || !more {
 		t.Errorf("got %d matches (more: %v), want %d and more", len(matches), more, maxMatches)
 	}
 }
@@ -81,7 +81,7 @@ func TestSearch(t *testing.T) {
 func TestSearchPrefersHeadingsToTexts(t *testing.T) {
 	files := smallManual()
 	files["use/b.md"].Data = []byte("# Accounts\n## Stop\nClose the wiki, close it.\n## Links\nSee [there](#close-a-wiki).\n## Close a wiki\n")
-	matches, _ := NewIndex(files).Search("close a wiki")
+	matches, _ := NewSearcher(files).Search("close a wiki")
 	want := []Heading{
 		{Title: "Accounts", Text: "Close a wiki", Address: Path + "/b#close-a-wiki"},
 		{Title: "Accounts", Text: "Stop", Address: Path + "/b#stop"},
@@ -100,7 +100,7 @@ func TestSearchRanks(t *testing.T) {
 		"copy":  "b#copies",
 		"run":   "b#running",
 	} {
-		if matches, _ := NewIndex(files).Search(query); addressesOf(matches) != want {
+		if matches, _ := NewSearcher(files).Search(query); addressesOf(matches) != want {
 			t.Errorf("%q finds %q, want %q", query, addressesOf(matches), want)
 		}
 	}
@@ -112,14 +112,14 @@ func TestSearchAnswersQuestions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	index := NewIndex(os.DirFS("../../../docs"))
+	searcher := NewSearcher(os.DirFS("../../../docs"))
 	for line := range strings.Lines(string(questions)) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
 		line, isKnownMiss := strings.CutPrefix(line, "? ")
 		query, answers, _ := strings.Cut(line, ":")
-		matches, _ := index.Search(query)
+		matches, _ := searcher.Search(query)
 		first := addressesOf(matches[:min(len(matches), 1)])
 		topic, _ := split(first)
 		if slices.ContainsFunc(strings.Fields(answers), func(answer string) bool { return answer == first || answer == topic }) {

@@ -57,17 +57,17 @@ type section struct {
 	found                int // words of the query
 }
 
-// Index has the words of all sections of a manual. It is safe for concurrent use.
-type Index struct{ sections []section }
+// Searcher has the words of all sections of a manual. It is safe for concurrent use.
+type Searcher struct{ sections []section }
 
-// NewIndex reads a whole manual, which takes about a tenth of a second.
-func NewIndex(files fs.FS) Index { return Index{allSections(files)} }
+// NewSearcher reads a whole manual, which takes about a tenth of a second.
+func NewSearcher(files fs.FS) Searcher { return Searcher{allSections(files)} }
 
 // Search returns the sections that have at least half of the words of query, the best first, and whether it has left
 // some out. A word counts more the fewer sections have it, most in a heading, and less as a synonym. Tasks come before
 // rules, and a guide that is about a word before one that only mentions it. Among equals, the order is that of the
 // manual's contents.
-func (x Index) Search(query string) (matches []Heading, more bool) {
+func (x Searcher) Search(query string) (matches []Heading, more bool) {
 	if len(query) > maxQueryBytes || len(stemsOf(query)) == 0 {
 		return nil, false
 	}
@@ -89,7 +89,7 @@ func allSections(files fs.FS) (sections []section) {
 	return sections
 }
 
-// bestOf is [Index.Search] among sections, which it overwrites.
+// bestOf is [Searcher.Search] among sections, which it overwrites.
 func bestOf(sections []section, query string) (matches []Heading, more bool) {
 	stems := slices.Compact(slices.Sorted(slices.Values(stemsOf(query))))
 	for _, stem := range stems {

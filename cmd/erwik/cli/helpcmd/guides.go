@@ -41,7 +41,7 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 // printMatches writes the sections of the manual that match query to w, each with the command that prints its section.
 // A query that finds nothing is a usage error.
 func printMatches(w io.Writer, query string) error {
-	matches, more := manual.NewIndex(docs.Files()).Search(query)
+	matches, more := manual.NewSearcher(docs.Files()).Search(query)
 	if len(matches) == 0 {
 		return cli.Usage(fmt.Errorf("help %q: unknown command, and no section of the manual matches; "+
 			"see erwik help, or erwik help manual for the guides", query))
@@ -60,7 +60,7 @@ const relatedSections = 3
 // printRelated writes the sections of the manual that best match words, the name of a command, to w. Somebody who types
 // "erwik help service logs" may want a guide, and not the flags. It writes nothing if no section matches.
 func printRelated(w io.Writer, words string) error {
-	matches, _ := manual.NewIndex(docs.Files()).Search(words)
+	matches, _ := manual.NewSearcher(docs.Files()).Search(words)
 	matches = slices.DeleteFunc(matches, repeatsHelp)
 	if len(matches) == 0 {
 		return nil
