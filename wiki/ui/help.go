@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"path"
 	"regexp"
+	"sync"
 
 	"github.com/erwik/erwik/docs"
 	"github.com/erwik/erwik/internal/authz"
