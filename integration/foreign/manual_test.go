@@ -93,8 +93,9 @@ func followManual(t *testing.T, root string, upgrades map[string]string) {
 	} {
 		follow(filepath.Base(name)+".md", "docs/"+name+".md")
 	}
-	if upgrades == nil { // the last release lacks it
+	if upgrades == nil { // the last release lacks these
 		follow("apps.md", "docs/services/apps.md")
+		follow("webdav.md", "docs/README.md", "docs/use/webdav.md")
 	}
 	// These use the node that the index of the manual starts.
 	for _, name := range []string{
@@ -109,7 +110,6 @@ func followManual(t *testing.T, root string, upgrades map[string]string) {
 		"use/import",
 		"use/mcp",
 		"use/team",
-		"use/webdav",
 		"use/writing",
 	} {
 		follow(filepath.Base(name)+".md", "docs/README.md", "docs/"+name+".md")
