@@ -172,8 +172,8 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 
 	n.MustOperate(run("--host", host, "--external")...)
 	notes.await(t, "^200 .*Remote-User: theirs", "", "Remote-User", "theirs")
-	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0")
-	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann", "--unset-env", "BIND")
+	n.MustOperate("redeploy", "notes", "--env", "BIND=0.0.0.0", "--open-port")
+	n.MustOperate("redeploy", "notes", "--external=false", "--allow", "ann", "--unset-env", "BIND", "--open-port=false")
 	n.WantRefusal("listens on all addresses, so whoever", "rollback", "notes")
 	n.MustOperate("redeploy", "notes", "--allow", "users", "--memory", "200MiB")
 	n.WantRefusal("the earlier --allow still holds", "redeploy", "notes", "--allow", "ann", "--command", "exit 1")
@@ -191,6 +191,15 @@ func TestAppIsOpenedOnlyOnPurpose(t *testing.T) {
 	notes.await(t, "^200 .*Remote-User: anna", "", "Authorization", ann)
 	notes.await(t, "^403 ", "", "Authorization", newAnn)
 	n.MustOperate("redeploy", "notes") // the open port stays accepted
+}
+
+func TestProcessOnAllAddressesNeedsAnOpenPort(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	n.WantRefusal("listens on all addresses, so whoever", harness.RunReporter(t, "inner", "--env", "BIND=0.0.0.0")...)
+	n.WantRefusal("listens on all addresses, so whoever", harness.RunReporter(t, "outer", "--env", "BIND=0.0.0.0", "--external")...)
+	n.MustOperate(harness.RunReporter(t, "inner", "--env", "BIND=0.0.0.0", "--open-port")...)
+	n.WantCall("inner/", 200, "Host")
 }
 
 // A trial has an empty volume, so only a real start shows the port of an app that keeps its settings there.

@@ -66,7 +66,8 @@ type ServiceSpec struct {
 	// users if it is empty. The node derives Allowed from it.
 	Allow   []string `json:"allow,omitempty"`
 	Allowed []string `json:"allowed,omitempty"`
-	// OpenPort lets the process of an app listen on all addresses, where callers need no login.
+
+	// OpenPort lets a process listen on all addresses, where the gateway checks no caller.
 	OpenPort bool `json:"open_port,omitempty"`
 }
 

@@ -190,6 +190,18 @@ func (i *instance) run(use func() error) (err error) {
 	})
 }
 
+var errOpenPort = errors.New("it listens on all addresses, so whoever reaches its port goes round the gateway's checks, and can claim to be any user; " +
+	"let it listen on $HOST, which is 127.0.0.1, or add --open-port if a firewall closes the other ports of all hosts")
+
+// checkPort ends a process whose callers can go round the gateway. It runs at each start: a version may get no trial, or
+// find its address on its volume.
+func (i *instance) checkPort() error {
+	if i.v.Plan.Driver == driver.Process && !i.v.Spec.OpenPort && i.guest.ListensOnAllAddresses(i.ctx) {
+		return errOpenPort
+	}
+	return nil
+}
+
 // serve keeps a healthy guest in the registry until it fails or has drained. It never returns nil.
 func (i *instance) serve(registered func()) error {
 	address, closePort, err := i.openPort()

@@ -2,7 +2,6 @@ package runtime
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/state/record"
-	"github.com/erwik/erwik/services/runtime/driver"
 )
 
 // This file has what differs for an app: a service with a name of its own, which only the wiki's users may call.
@@ -148,25 +146,6 @@ func (r *Runtime) warnOfKeptAllow(wanted *spec, report progress) {
 	if err == nil && wanted.isApp() && now.Current.Spec.isApp() && !slices.Equal(now.Current.Spec.Allowed, wanted.Allowed) {
 		report.printf("warning: the earlier --allow still holds; to change it at once, give no other flag to: erwik redeploy %s --allow", wanted.Name)
 	}
-}
-
-var errOpenPort = errors.New("it listens on all addresses, so whoever reaches its port needs no login, and can send it any user's name; " +
-	"let it listen on $HOST, which is 127.0.0.1, or add --open-port if a firewall closes the other ports of all hosts")
-
-// checkPort ends an app whose callers can go round the login. It runs at each start: a version may get no trial, or
-// find its address on its volume.
-func (i *instance) checkPort() error {
-	s := &i.v.Spec
-	isRefused := s.isApp() && !s.OpenPort
-	matters := i.v.Plan.Driver == driver.Process && (isRefused || i.onTrial)
-	if !matters || !i.guest.ListensOnAllAddresses(i.ctx) {
-		return nil
-	}
-	if isRefused {
-		return errOpenPort
-	}
-	i.log.note("warning: it listens on all addresses, not only on $HOST, so callers can bypass the gateway unless a firewall stops them")
-	return nil
 }
 
 // withLoginOf returns a version to go back to, with the login of the current one if its own would admit anybody else.

@@ -50,7 +50,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.External, "external", false, "let callers from outside use it")
 	f.StringArrayVar(&o.Hosts, "host", nil, "domain name that leads to it at every node; without --external, it is behind the wiki's login; repeatable")
 	f.StringSliceVar(&o.Allow, "allow", nil, "who may use it behind the login: a user, @group, users or admins, with commas between (default: users)")
-	f.BoolVar(&o.OpenPort, "open-port", false, "let the process of an app listen on all addresses; a firewall must then keep callers from going round the login")
+	f.BoolVar(&o.OpenPort, "open-port", false, "let a process listen on all addresses; a firewall must then keep callers from going round the gateway")
 	f.BoolVar(&o.Volume, "volume", false, "give a process or container the lasting directory $DATA_DIR, on one host")
 	f.StringArrayVar(&o.Mounts, "mount", nil, "folder or file of the app to keep on its volume, such as data; implies --volume; repeatable")
 	f.StringVar(&o.Layout, "layout", "", "where a process's mounts are real, and no links: workdir, data-dir or auto (default: as before, or from its code)")
