@@ -7,8 +7,12 @@ import (
 	"math"
 )
 
-// firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
-const firstSteps = 1000
+const (
+	// firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
+	firstSteps = 1000
+	// burstStep is how many arrivals in a row cost one step if they lie in the same unwanted folder, as those of an import do.
+	burstStep = 4
+)
 
 // ChangeQuery selects commits of pages and files.
 type ChangeQuery struct {
@@ -77,14 +81,24 @@ func (l *changeList) addByArrival(steps int) error {
 	if err != nil {
 		return db.wrapError(err)
 	}
+	folders := folderSkipper{filters: l.Filters}
 	for ok := it.Last(); err == nil && steps > 0 && !l.isDone(); ok = it.Prev() {
 		if !ok {
 			l.Before = 0
 			break
 		}
+		arrival, value := binary.BigEndian.Uint64(it.Key()[1:]), it.Value()
+		if folders.isStillUnwanted(pathOfArrival(value)) {
+			l.Before = arrival
+			if arrival%burstStep == 0 {
+				steps--
+			}
+			continue
+		}
 		had := len(l.found)
-		err = l.add(binary.BigEndian.Uint64(it.Key()[1:]), it.Value())
+		err = l.add(arrival, value)
 		if len(l.found) == had {
+			folders.visit(pathOfArrival(value))
 			steps--
 		}
 	}

@@ -60,7 +60,7 @@ func TestChangesOfAFolder(t *testing.T) {
 		for range 50 { // more than a ranking keeps
 			heads["C/Long.md"] = []Hash{mustSave(t, s, page("C/Long.md", fmt.Sprint(random.Int()), heads["C/Long.md"]...))[0].Hash}
 		}
-		saveBusy(t, s, 1+2500*(round%2))
+		saveBusy(t, s, 1+(burstStep*firstSteps+500)*(round%2))
 	}
 	all, err := s.Recent(0, 1<<20)
 	if err != nil {
@@ -91,13 +91,13 @@ func TestChangesOfAQuietFolderPassOverFewOthers(t *testing.T) {
 	s := openTest(t, vfs.NewMem(), "a")
 	first := mustSave(t, s, page("Quiet/Plan.md", "1"))
 	mustSave(t, s, page("Quiet/Plan.md", "2", first[0].Hash))
-	saveBusy(t, s, 4*firstSteps)
+	saveBusy(t, s, 2*burstStep*firstSteps)
 	filter := below{"Quiet", new(int)}
 	found, err := s.Changes(ChangeQuery{Limit: 10, Filters: []PathFilter{filter}})
 	if err != nil || len(found) != 2 {
 		t.Fatalf("got %d changes and %v, want 2", len(found), err)
 	}
-	if most := firstSteps + 10; *filter.asked > most {
+	if most := 10; *filter.asked > most {
 		t.Errorf("got %d looks at paths, want at most %d", *filter.asked, most)
 	}
 }

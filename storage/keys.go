@@ -119,6 +119,9 @@ func parseArrival(b []byte) (arrivalEntry, error) {
 	return arrivalEntry{hash: Hash(b[:20]), invalid: b[20]&flagInvalid != 0, revoked: b[20]&flagRevoked != 0, path: string(b[21:])}, nil
 }
 
+// pathOfArrival returns the path in the value below an arrival, without copying it.
+func pathOfArrival(b []byte) []byte { return b[min(len(b), 21):] }
+
 // logIndex is the value below a log and a sequence.
 type logIndex struct {
 	hash    Hash
