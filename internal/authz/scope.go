@@ -88,6 +88,16 @@ func (s *Scope) Borders() iter.Seq2[string, bool] {
 	return maps.All(s.borders)
 }
 
+// Edges returns the sorted strings at which [Scope.Has] can change, for the names of pages in the order of their bytes.
+// It is the same for all names from one edge on, and before the next.
+func (s *Scope) Edges() (edges []string) {
+	for folder := range s.Borders() {
+		edges = append(edges, folder, folder+"\x00", folder+"/", folder+"0") // "0" follows the slash
+	}
+	slices.Sort(edges)
+	return edges
+}
+
 // TopFolder returns the outermost of the [Folders] of a name, apart from the root.
 func TopFolder(name string) string {
 	top, _, _ := strings.Cut(strings.TrimPrefix(name, "-/files/"), "/")

@@ -348,9 +348,9 @@ func (c *Catalog) link(e *entry) {
 	for name := range e.allTags() {
 		key := strings.ToLower(name)
 		if c.tags[key] == nil {
-			c.tags[key] = &tag{name: name, pages: make(map[*entry]bool)}
+			c.tags[key] = &tag{name: name}
 		}
-		c.tags[key].pages[e] = true
+		c.tags[key].pages = with(c.tags[key].pages, e, nameOrder)
 	}
 }
 
@@ -377,7 +377,7 @@ func (c *Catalog) unlink(e *entry) {
 	for name := range e.allTags() {
 		key := strings.ToLower(name)
 		if t := c.tags[key]; t != nil {
-			if delete(t.pages, e); len(t.pages) == 0 {
+			if t.pages = without(t.pages, e, nameOrder); len(t.pages) == 0 {
 				delete(c.tags, key)
 			}
 		}

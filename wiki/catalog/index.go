@@ -246,14 +246,20 @@ func insert(index map[string][]*entry, key string, e *entry, order ordering) {
 	}
 }
 
+// without takes an entry out of a sorted list, if it is there.
+func without(list []*entry, e *entry, order ordering) []*entry {
+	at, found := slices.BinarySearchFunc(list, e, order)
+	if !found {
+		return list
+	}
+	return slices.Delete(list, at, at+1)
+}
+
 func drop(index map[string][]*entry, key string, e *entry, order ordering) {
-	list := index[key]
-	if at, found := slices.BinarySearchFunc(list, e, order); found {
-		if list = slices.Delete(list, at, at+1); len(list) == 0 {
-			delete(index, key)
-		} else {
-			index[key] = list
-		}
+	if list := without(index[key], e, order); len(list) > 0 {
+		index[key] = list
+	} else {
+		delete(index, key)
 	}
 }
 

@@ -144,18 +144,27 @@ func withFirst(list []listed, item listed, most int) []listed {
 // visibleTags returns the tags of visible pages by their keys. The caller holds the lock.
 func (c *Catalog) visibleTags() map[string]Tag {
 	all := make(map[string]Tag, len(c.tags))
+	edges := c.reads.Edges()
 	for key, t := range c.tags {
-		pages := len(t.pages)
-		if c.reads != nil {
-			for e := range t.pages {
-				if c.hides(e) {
-					pages--
-				}
-			}
-		}
-		if pages > 0 {
+		if pages := c.countVisible(t.pages, edges); pages > 0 {
 			all[key] = Tag{t.name, pages}
 		}
 	}
 	return all
+}
+
+// countVisible counts the visible ones of some pages, which are sorted by name. It looks at one page between each two
+// of the edges of the reader's scope.
+func (c *Catalog) countVisible(pages []*entry, edges []string) (n int) {
+	for len(pages) > 0 {
+		alike := len(pages)
+		if next := sort.Search(len(edges), func(i int) bool { return edges[i] > pages[0].name }); next < len(edges) {
+			alike = sort.Search(len(pages), func(i int) bool { return pages[i].name >= edges[next] })
+		}
+		if !c.hides(pages[0]) {
+			n += alike
+		}
+		pages = pages[alike:]
+	}
+	return n
 }

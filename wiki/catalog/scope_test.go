@@ -17,6 +17,8 @@ type scopedLists struct {
 	Orphans    []page.Name
 	Suggested  []catalog.Suggestion
 	Properties []string
+	Tags       []catalog.Tag
+	Tagged     []page.Name
 }
 
 // listsOf reads the lists in parts of some length.
@@ -32,6 +34,8 @@ func listsOf(c *catalog.Catalog, length int) (all scopedLists) {
 		all.Orphans = append(all.Orphans, part...)
 	}
 	all.Suggested = c.Suggest("äpfel 1", 1000)
+	all.Tags, _ = c.Tags("", 1000)
+	all.Tagged = c.Tagged("crew")
 	pages, _ := c.PropertiesIn("", false, 1000)
 	for _, p := range pages {
 		all.Properties = append(all.Properties, p.Name)
@@ -55,7 +59,7 @@ func TestHiddenPagesChangeNoList(t *testing.T) {
 		anyPage := func() string { return fmt.Sprintf("%s/p%d", folders[random.IntN(len(folders))], random.IntN(8)) }
 		for i := range 40 {
 			name, linked := anyPage(), anyPage()
-			text := fmt.Sprintf("# ÄPFEL %d\n\n[[/Missing/m%d]] [[/Missing/m%d]]\n", i, random.IntN(4), random.IntN(12))
+			text := fmt.Sprintf("# ÄPFEL %d\n\n[[/Missing/m%d]] [[/Missing/m%d]] #crew/t%d\n", i, random.IntN(4), random.IntN(12), i%3)
 			if reads.Has(linked) {
 				text += "[[/" + linked + "]]\n"
 			}
@@ -75,6 +79,20 @@ func TestHiddenPagesChangeNoList(t *testing.T) {
 				t.Errorf("seed %d, parts of %d:\ngot  %v\nwant %v", seed, length, got, want)
 			}
 		}
+	}
+}
+
+// In the order of bytes, other names stand between the page of a folder and the pages below it.
+func TestTagsCountAroundAClosedFolder(t *testing.T) {
+	texts := map[page.Name]string{}
+	for _, name := range []page.Name{"A", "HR", "HR 2", "HR.old/Pay", "HR/Open", "HR/Open/Jobs", "HR/Opened", "HR/Pay", "HR0", "Z"} {
+		texts[name] = "#crew\n"
+	}
+	c, pages := catalogOf(t, texts)
+	reads := authz.NewScope(map[string]bool{"HR": false, "HR/Open": true})
+	got, _ := c.Within(pages, reads, reads).Tags("", 10)
+	if want := []catalog.Tag{{Name: "crew", Pages: 7}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

@@ -58,8 +58,8 @@ func (c *Catalog) Count(folder string) int {
 }
 
 type tag struct {
-	name  string // as one page writes it
-	pages map[*entry]bool
+	name  string   // as one page writes it
+	pages []*entry // by name
 }
 
 // Tag is a tag and how many pages have it or one below it.
@@ -89,12 +89,11 @@ func (c *Catalog) Tagged(name string) []page.Name {
 		return nil
 	}
 	all := make([]page.Name, 0, len(t.pages))
-	for e := range t.pages {
+	for _, e := range t.pages {
 		if !c.hides(e) {
 			all = append(all, page.Name(e.name))
 		}
 	}
-	slices.Sort(all)
 	return all
 }
 
