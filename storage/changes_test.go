@@ -40,7 +40,9 @@ func saveBusy(t *testing.T, s *Store, count int) {
 	for i := range drafts {
 		drafts[i] = page(fmt.Sprintf("Busy/%d-%d.md", s.LastArrival(), i), "x")
 	}
-	mustSave(t, s, drafts...)
+	for part := range slices.Chunk(drafts, 1000) {
+		mustSave(t, s, part...)
+	}
 }
 
 // TestChangesOfAFolder: whichever order of keys answers, the parts of the list are those of a scan of all commits.
