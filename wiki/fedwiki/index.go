@@ -23,7 +23,9 @@ func (x *Index) Within(scope *authz.Scope) *Index { return &Index{scope, x.entri
 
 // entries is the state that all views of an index share.
 type entries struct {
-	fillNames, fillTexts func()
+	fillNames func()
+	fillText  func(name string) error
+	filling   sync.Mutex // keeps two lists from asking for the same texts
 
 	mu     sync.RWMutex
 	pages  map[string]*Entry   // by name
@@ -36,13 +38,15 @@ type Entry struct {
 	Title    string `json:"title"`
 	Date     int64  `json:"date"` // Unix time in milliseconds
 	Synopsis string `json:"synopsis"`
+
+	hasText bool // otherwise only Slug is set
 }
 
-// NewIndex returns an empty index. It calls fillNames before each [Index.Find], and fillTexts before each [Index.List],
-// so that they can enter the pages when these are first needed.
-func NewIndex(fillNames, fillTexts func()) *Index {
+// NewIndex returns an empty index that gets its pages when they are first needed. It calls fillNames before each
+// [Index.Find] and [Index.List], and fillText for each page of a list that has only been named.
+func NewIndex(fillNames func(), fillText func(name string) error) *Index {
 	return &Index{entries: &entries{
-		fillNames: fillNames, fillTexts: fillTexts,
+		fillNames: fillNames, fillText: fillText,
 		pages: make(map[string]*Entry), bySlug: make(map[string][]string),
 	}}
 }
@@ -66,7 +70,7 @@ func slugsOf(name string) []string {
 
 // Set enters a page. date is in milliseconds.
 func (x *Index) Set(name, text string, date int64) {
-	e := Entry{Slug: ownSlug(name), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text))}
+	e := Entry{Slug: ownSlug(name), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text)), hasText: true}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.addName(name)
@@ -124,16 +128,40 @@ func (x *Index) Find(slug string) (name string, ok bool) {
 }
 
 // List returns up to limit pages, the last changed first.
-func (x *Index) List(limit int) []Entry {
-	x.fillTexts()
+func (x *Index) List(limit int) ([]Entry, error) {
+	x.fillNames()
+	if err := x.fillTexts(); err != nil {
+		return nil, err
+	}
+	all := []Entry{}
 	x.mu.RLock()
-	all := make([]Entry, 0, len(x.pages))
 	for name, e := range x.pages {
-		if x.scope.Has(name) {
+		if e.hasText && x.scope.Has(name) {
 			all = append(all, *e)
 		}
 	}
 	x.mu.RUnlock()
 	slices.SortFunc(all, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Date, a.Date), strings.Compare(a.Slug, b.Slug)) })
-	return all[:min(len(all), limit)]
+	return all[:min(len(all), limit)], nil
+}
+
+// fillTexts asks for the missing texts of the reader's pages, in the order in which they are stored.
+func (x *Index) fillTexts() error {
+	x.filling.Lock()
+	defer x.filling.Unlock()
+	var missing []string
+	x.mu.RLock()
+	for name, e := range x.pages {
+		if !e.hasText && x.scope.Has(name) {
+			missing = append(missing, name)
+		}
+	}
+	x.mu.RUnlock()
+	slices.Sort(missing)
+	for _, name := range missing {
+		if err := x.fillText(name); err != nil {
+			return err
+		}
+	}
+	return nil
 }

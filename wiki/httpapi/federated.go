@@ -156,7 +156,10 @@ func (h *Handler) servicesIn(text string, most int) (all []string) {
 
 // GetSitemap serves GET /system/sitemap.json, which Federated Wiki asks its neighbors for.
 func (h *Handler) GetSitemap(w http.ResponseWriter, r *http.Request) error {
-	all := h.Federated.List(maxSitemap)
+	all, err := h.Federated.List(maxSitemap)
+	if err != nil {
+		return err
+	}
 	changed := time.Now() // of a wiki with starter pages only
 	if len(all) > 0 && all[0].Date > 0 {
 		changed = time.UnixMilli(all[0].Date)

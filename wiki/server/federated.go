@@ -7,47 +7,39 @@ import (
 	"github.com/erwik/erwik/wiki/starter"
 )
 
-// federation is the state of [Server.Federated]. Few wikis use that index, so it is filled at its first use. An address
-// needs only the names of the pages, and only the sitemap their texts.
+// federation is the state of [Server.Federated]. Few wikis use that index, so it gets the names of the pages at its first
+// use. Only a sitemap needs texts, and only those of the pages that its reader may see.
 type federation struct {
-	names, texts filling
+	filling  sync.Mutex // guards isFilled, and is held meanwhile
+	isFilled bool
 
 	mu     sync.Mutex // guards isUsed. It is held from the read of a page to its entry, so no older state comes last.
 	isUsed bool
 }
 
-// filling is work that has to succeed once.
-type filling struct {
-	mu     sync.Mutex // guards isDone, and is held meanwhile
-	isDone bool
-}
-
-func (s *Server) fillFederatedNames() { s.fillFederated(&s.federation.names, s.federateNames) }
-func (s *Server) fillFederatedTexts() { s.fillFederated(&s.federation.texts, s.federateTexts) }
-
-// fillFederated enters all pages, once. After an error, the next call tries again.
-func (s *Server) fillFederated(f *filling, enter func(after string) (next string, err error)) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.isDone {
+// fillFederated enters the names of all pages, once. After an error, the next call tries again.
+func (s *Server) fillFederated() {
+	s.federation.filling.Lock()
+	defer s.federation.filling.Unlock()
+	if s.federation.isFilled {
 		return
 	}
-	err := s.federateAll(enter)
+	err := s.federateAll()
 	if err != nil && s.running.Err() == nil {
 		s.Log.Error("list pages for Federated Wiki", "err", err)
 	}
-	f.isDone = err == nil
+	s.federation.isFilled = err == nil
 }
 
-// federateAll enters the built-in pages, and calls enter for each part of the list of the others.
-func (s *Server) federateAll(enter func(after string) (next string, err error)) error {
+// federateAll enters the built-in pages, and the names of the others.
+func (s *Server) federateAll() error {
 	for _, name := range starter.Names() {
 		if err := s.federateName(name); err != nil {
 			return err
 		}
 	}
 	for after := ""; ; {
-		next, err := enter(after)
+		next, err := s.federateNames(after)
 		if err != nil || next == "" {
 			return err
 		}
@@ -63,19 +55,6 @@ func (s *Server) federateNames(after string) (next string, err error) {
 		s.Federated.AddName(string(p.Name))
 	}
 	return next, err
-}
-
-func (s *Server) federateTexts(after string) (next string, err error) {
-	list, next, err := s.Pages.Pages("", after, page.MaxList)
-	if err != nil {
-		return "", err
-	}
-	for _, p := range list {
-		if err := s.federateName(p.Name); err != nil {
-			return "", err
-		}
-	}
-	return next, nil
 }
 
 // federateName enters the present state of a page. From the first call on, changes are entered, too.

@@ -80,7 +80,7 @@ func (s *Server) openPages(cfg *Config) {
 		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: cfg.Clock, Logger: s.Log,
 		CheckReaders: s.Readers.Check, MayCarry: s.Readers.MayCarry, CheckName: s.Readers.CheckCapitals, KeepLinks: s.keepLinks,
 	})
-	s.Federated = fedwiki.NewIndex(s.fillFederatedNames, s.fillFederatedTexts)
+	s.Federated = fedwiki.NewIndex(s.fillFederated, func(name string) error { return s.federateName(page.Name(name)) })
 	s.Catalog = catalog.New(s.Pages, s.Markdown)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)
 	s.Catalog.Readers = s.Readers
