@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	historyui "github.com/erwik/erwik/wiki/ui/history"
 )
 
 // TestDeletedPages: deleted pages are listed with the person, and can be restored from there.
@@ -24,6 +26,18 @@ func TestDeletedPages(t *testing.T) {
 	}
 	wantStatus(t, w.form("/Old/Plan", "action", "restore"), 303)
 	wantBody(t, w.get("/-/deleted"), "No page is deleted.")
+}
+
+// TestDeletedPagesBehindRenames: the old names of a renamed folder do not fill the first screen.
+func TestDeletedPagesBehindRenames(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Plan", "x\n")
+	wantStatus(t, w.json("DELETE", v1+"pages/Plan?base=current", nil), 200)
+	for i := range historyui.PageLength + 1 {
+		w.put(fmt.Sprint("Shop/", i), "x\n")
+		w.rename(fmt.Sprint("Shop/", i), fmt.Sprint("Yard/", i))
+	}
+	wantBody(t, w.get("/-/deleted"), `href="/Plan"`, `name="action" value="restore"`)
 }
 
 // TestRecentRename: a rename is one entry, and all pages of a long run can be shown.

@@ -19,6 +19,9 @@ const MaxList = 1000
 // short list and a cursor.
 const maxScanned = 2000
 
+// maxVacated is how many names that pages or files have left one part of a list of deleted ones looks at.
+const maxVacated = 5000
+
 // Revision reads an old revision of a name, or one that its page had under an earlier name. For an erased
 // text, the error is a *[storage.ErasedError].
 func (s *Service) Revision(name Name, h storage.Hash) (*storage.Commit, []byte, error) {
@@ -191,33 +194,8 @@ func collect[T any](after string, limit int, read func(after string, limit int) 
 // It starts before an arrival number, or at the newest for 0. The list is complete when
 // next is 0; a short list may still continue.
 func (s *Service) NewestPages(prefix string, before uint64, limit int) (pages []Listed, next uint64, err error) {
-	return s.newest(prefix, before, limit, hasText)
-}
-
-// NewestDeleted lists deleted pages, as NewestPages does. It leaves out old names of
-// renamed pages, and erased ones.
-func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next uint64, err error) {
-	pages, next, err = s.newest("", before, limit, func(heads []storage.Head) bool { return !hasText(heads) && !s.areErased(heads) })
-	if err != nil {
-		return nil, 0, err
-	}
-	deleted := pages[:0]
-	for _, p := range pages {
-		renamed, err := s.WasRenamed(hashes(p.Heads))
-		if err != nil {
-			return nil, 0, err
-		}
-		if !renamed {
-			deleted = append(deleted, p)
-		}
-	}
-	return deleted, next, nil
-}
-
-// newest lists the pages with wanted heads.
-func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]storage.Head) bool) (pages []Listed, next uint64, err error) {
 	paths, next, err := s.newestPaths(prefix, before, bound(limit), func(p storage.PathHeads) bool {
-		if !wanted(p.Heads) {
+		if !hasText(p.Heads) {
 			return false
 		}
 		name, ok := NameOfPath(p.Path)
@@ -228,6 +206,49 @@ func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]
 		pages = append(pages, Listed{name, p.Heads})
 	}
 	return pages, next, err
+}
+
+// NewestDeleted lists deleted pages, as NewestPages does. It leaves out old names of
+// renamed pages, and erased ones.
+func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next uint64, err error) {
+	isGone := func(p storage.PathHeads) bool {
+		if hasText(p.Heads) || s.areErased(p.Heads) {
+			return false
+		}
+		_, isPage := NameOfPath(p.Path)
+		return isPage
+	}
+	return collectDeleted(s, "", before, limit, isGone, func(p storage.PathHeads) (Listed, bool, error) {
+		name, _ := NameOfPath(p.Path)
+		isRenamed, err := s.WasRenamed(hashes(p.Heads))
+		return Listed{name, p.Heads}, !isRenamed, err
+	})
+}
+
+// collectDeleted lists the paths that are gone and that entry calls deleted, the newest first. It passes over at most
+// maxVacated other ones, such as the old names that the rename of a folder leaves.
+func collectDeleted[T any](
+	s *Service, prefix string, before uint64, limit int,
+	isGone func(storage.PathHeads) bool, entry func(storage.PathHeads) (e T, isDeleted bool, err error),
+) (all []T, next uint64, err error) {
+	gone, next, err := s.newestPaths(prefix, before, maxVacated, isGone)
+	if err != nil {
+		return nil, 0, err
+	}
+	for i, p := range gone {
+		e, isDeleted, err := entry(p)
+		if err != nil {
+			return nil, 0, err
+		}
+		if !isDeleted {
+			continue
+		}
+		if len(all) == bound(limit) {
+			return all, gone[i-1].NewestArrival(), nil
+		}
+		all = append(all, e)
+	}
+	return all, next, nil
 }
 
 // newestPaths lists at most limit wanted paths, in the order of NewestPages.

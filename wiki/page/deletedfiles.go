@@ -50,8 +50,7 @@ func (s *Service) lastVersion(name FileName, heads []storage.Hash) (*FileVersion
 	return nil, nil
 }
 
-// NewestDeletedFiles lists the deleted files whose names begin with prefix, as NewestPages does pages. It passes over
-// about maxScanned names that files have left otherwise.
+// NewestDeletedFiles lists the deleted files whose names begin with prefix, as NewestDeleted does pages.
 func (s *Service) NewestDeletedFiles(prefix string, before uint64, limit int) (files []*DeletedFile, next uint64, err error) {
 	isGone := func(p storage.PathHeads) bool {
 		if s.hasFile(p.Heads) {
@@ -60,22 +59,8 @@ func (s *Service) NewestDeletedFiles(prefix string, before uint64, limit int) (f
 		_, isFile := FileOfPath(p.Path)
 		return isFile
 	}
-	gone, next, err := s.newestPaths(prefix, before, maxScanned, isGone)
-	if err != nil {
-		return nil, 0, err
-	}
-	for i, p := range gone {
+	return collectDeleted(s, prefix, before, limit, isGone, func(p storage.PathHeads) (*DeletedFile, bool, error) {
 		file, err := s.DeletedFile(FileName(p.Path))
-		if err != nil {
-			return nil, 0, err
-		}
-		if file == nil {
-			continue
-		}
-		if len(files) == bound(limit) {
-			return files, gone[i-1].NewestArrival(), nil
-		}
-		files = append(files, file)
-	}
-	return files, next, nil
+		return file, file != nil, err
+	})
 }
