@@ -10,8 +10,11 @@ import (
 const (
 	// firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
 	firstSteps = 1000
-	// burstStep is how many arrivals in a row cost one step if they lie in the same unwanted folder, as those of an import do.
-	burstStep = 4
+	// burstStep is how many arrivals cost one step if they follow each other in one unwanted folder, as in an import.
+	// No filter is asked about them.
+	burstStep = 8
+	// seekSteps is about how many arrivals can be passed over for the price of one seek.
+	seekSteps = 16
 )
 
 // ChangeQuery selects commits of pages and files.
@@ -23,8 +26,9 @@ type ChangeQuery struct {
 	Limit int
 	// Filters must all accept the path of a commit.
 	Filters PathFilters
-	// Skips, if not nil, may rule out an arrival that the filters accept, before its entry is read.
-	Skips func(arrival uint64) bool
+	// MayBeBy, if not nil, rules out the commits whose bylines it rejects, where an earlier list has read these. So the
+	// caller must still check each commit that it gets.
+	MayBeBy func(Byline) bool
 }
 
 // Recent is [Store.Changes] for all paths.
@@ -52,7 +56,7 @@ func (s *Store) Changes(q ChangeQuery) ([]Revision, error) {
 	if len(q.Filters) == 0 || q.From != 0 {
 		steps = math.MaxInt
 	}
-	l := &changeList{ChangeQuery: q, store: s}
+	l := &changeList{ChangeQuery: q, store: s, isByOther: s.bylines.rejects(q.MayBeBy)}
 	for ; !l.isDone(); steps *= 2 {
 		err := l.addByArrival(steps)
 		if err == nil && !l.isDone() {
@@ -68,8 +72,9 @@ func (s *Store) Changes(q ChangeQuery) ([]Revision, error) {
 // changeList is one call of [Store.Changes]. It has dealt with all arrivals from Before on.
 type changeList struct {
 	ChangeQuery
-	store *Store
-	found []Revision
+	store     *Store
+	isByOther func(arrival uint64) bool
+	found     []Revision
 }
 
 func (l *changeList) isDone() bool { return len(l.found) >= l.Limit || l.Before <= max(l.From, 1) }
@@ -82,7 +87,7 @@ func (l *changeList) addByArrival(steps int) error {
 		return db.wrapError(err)
 	}
 	folders := folderSkipper{filters: l.Filters}
-	for ok := it.Last(); err == nil && steps > 0 && !l.isDone(); ok = it.Prev() {
+	for ok := it.Last(); err == nil && steps > 0 && !l.isDone(); {
 		if !ok {
 			l.Before = 0
 			break
@@ -93,16 +98,34 @@ func (l *changeList) addByArrival(steps int) error {
 			if arrival%burstStep == 0 {
 				steps--
 			}
-			continue
+		} else {
+			had := len(l.found)
+			err = l.add(arrival, value)
+			if len(l.found) == had {
+				folders.visit(pathOfArrival(value))
+				steps--
+			}
 		}
-		had := len(l.found)
-		err = l.add(arrival, value)
-		if len(l.found) == had {
-			folders.visit(pathOfArrival(value))
-			steps--
+		if l.passOverOthers() {
+			ok = it.SeekLT(arrivalKey(nil, l.Before))
+		} else {
+			ok = it.Prev()
 		}
 	}
 	return errors.Join(err, db.wrapError(it.Close()))
+}
+
+// passOverOthers deals with the next arrivals that are known to be by other authors, if they are worth a seek.
+func (l *changeList) passOverOthers() (hasPassed bool) {
+	before := l.Before
+	for before > l.From && l.isByOther(before-1) {
+		before--
+	}
+	if l.Before-before < seekSteps {
+		return false
+	}
+	l.Before = before
+	return true
 }
 
 // add takes the next arrival with the value of its key, and lists the commit if it is wanted and shown.
@@ -112,7 +135,7 @@ func (l *changeList) add(arrival uint64, value []byte) error {
 	if err != nil || a.invalid || a.revoked || !l.Filters.has(a.path) || l.store.Erased().Has(a.hash) {
 		return err
 	}
-	if l.Skips != nil && l.Skips(arrival) {
+	if l.isByOther(arrival) {
 		return nil
 	}
 	c, err := l.store.db.readEntry(location{arrival: arrival, path: a.path})
@@ -120,6 +143,8 @@ func (l *changeList) add(arrival uint64, value []byte) error {
 		return err
 	}
 	c.Hash = a.hash
-	l.found = append(l.found, Revision{Commit: c, Arrival: arrival})
+	r := Revision{Commit: c, Arrival: arrival}
+	l.store.bylines.add(r)
+	l.found = append(l.found, r)
 	return nil
 }

@@ -80,6 +80,7 @@ type Store struct {
 	saves   saveGroup    // combines concurrent saves into one batch
 	pub     publisher
 	reserve reserveUse
+	bylines bylineTable
 }
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and

@@ -132,14 +132,14 @@ func TestQuietAuthor(t *testing.T) {
 		w.saveMany(folder, "Ann", "", 3500)
 		w.putBy("Bob", "After"+folder, "x\n")
 	}
-	w.get("/-/recent?author=Eve")
-	read = 0
 	first := w.get("/-/recent?author=bob")
-	if wantBody(t, first, "AfterC<", "AfterB<", "AfterA<"); read > 500 {
-		t.Errorf("got %d changes read, want at most 500", read)
-	}
+	wantBody(t, first, "AfterC<", "AfterB<", "AfterA<")
 	older := regexp.MustCompile(`/-/recent\?author=bob&amp;cursor=\d+`).FindString(first.Body.String())
 	wantBody(t, w.get(strings.Replace(older, "&amp;", "&", 1)), "Oldest<")
+	read = 0
+	if wantBody(t, w.get("/-/recent?author=bob"), "AfterC<", "AfterB<", "AfterA<", "Oldest<"); read != 4 {
+		t.Errorf("got %d changes read, want 4", read)
+	}
 }
 
 // TestRenameOutOfAFolder: the list of a folder does not call a page deleted that was renamed.

@@ -135,6 +135,8 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"team/notify", "response to a webhook", "sendTimeout maxResponse maxRetryAfter"},
 	{"team/notify", "mail server", "maxMailing stepTimeout confirmTimeout"},
 	{"wiki/undo", "`page undo`", "maxEdits"},
+	{"wiki/page", "lists of deleted pages or files", "maxVacated"},
+	{"storage", "recent changes by one author", "maxBylines"},
 	{"wiki/importer", "files that an import sends at once", "maxUploads maxUploadBytes"},
 	{"wiki/fromhtml", "imported HTML file", "MaxHTML maxNodes"},
 	{"wiki/importer/inventory", "images in `data:` URLs", "maxEmbedded"},

@@ -25,8 +25,11 @@ func senderAddress(by authz.Identity) string {
 }
 
 // SenderOf returns the logged-in user who imported or pushed a commit. It is zero for other commits.
-func SenderOf(c *storage.Commit) authz.Identity {
-	local, found := strings.CutSuffix(c.Committer.Email, userDomain)
+func SenderOf(c *storage.Commit) authz.Identity { return SenderAt(c.Committer.Email) }
+
+// SenderAt is [SenderOf] for the committer's address of a commit.
+func SenderAt(address string) authz.Identity {
+	local, found := strings.CutSuffix(address, userDomain)
 	at := strings.LastIndexByte(local, '+')
 	if !found || at < 0 {
 		return authz.Identity{}

@@ -21,7 +21,6 @@ const maxActivity = 10_000
 type activityLog struct {
 	mu       sync.Mutex
 	changes  []api.Activity
-	senders  []string // of each change, the user who has imported or pushed it, or ""
 	forks    forks
 	position uint64
 	erasures uint64 // the state of the erasures when it was read
@@ -29,7 +28,7 @@ type activityLog struct {
 }
 
 func (log *activityLog) restart(position, readAt uint64) {
-	log.changes, log.senders, log.forks = nil, nil, newForks()
+	log.changes, log.forks = nil, newForks()
 	log.position, log.readAt = position, readAt
 }
 
@@ -59,23 +58,6 @@ func (s *Server) PrepareRecentEdits() {
 			s.Log.Error("read the last changes", "err", err)
 		}
 	})
-}
-
-// ByOthers returns the arrivals of those of the last changes whose author and sender a test rejects, in ascending order.
-// They name no page, and spare a list by one author the reading of their commits.
-func (v *View) ByOthers(isWanted func(author, sender string) bool) (arrivals []uint64, err error) {
-	log := &v.whole.activity
-	log.mu.Lock()
-	defer log.mu.Unlock()
-	if err := v.whole.updateActivity(log); err != nil {
-		return nil, err
-	}
-	for i := range log.changes {
-		if a := &log.changes[i]; !isWanted(a.Author, log.senders[i]) {
-			arrivals = append(arrivals, a.Arrival)
-		}
-	}
-	return arrivals, nil
 }
 
 func (s *Server) findActivity(mayBeWanted func(page string) bool, wanted func(api.Activity) bool) (found []api.Activity, err error) {
@@ -125,10 +107,9 @@ func (s *Server) updateActivity(log *activityLog) error {
 			a := activityOf(r)
 			a.Fork, a.Move = fork, s.Pages.MoveOf(r.Commit)
 			log.changes = append(log.changes, a)
-			log.senders = append(log.senders, scoped.SenderOf(r.Commit).Name)
 		}
 		surplus := max(0, len(log.changes)-maxActivity)
-		log.changes, log.senders, log.position = log.changes[surplus:], log.senders[surplus:], next
+		log.changes, log.position = log.changes[surplus:], next
 	}
 	return nil
 }

@@ -42,6 +42,9 @@ func (e earlierUndos) visit(c *storage.Commit) {
 	}
 }
 
+// hasAny reports whether visit has seen an undo of the author's edits.
+func (e earlierUndos) hasAny() bool { return len(e.since) > 0 }
+
 // vacates reports whether a commit is the deletion of a rename.
 func (e earlierUndos) vacates(c *storage.Commit) bool {
 	if c.Kind != storage.KindDelete {

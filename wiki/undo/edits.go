@@ -26,16 +26,17 @@ type edit struct {
 	undone  bool           // it was taken back earlier
 }
 
-// editsOf returns the edits of a request, the newest first. It reads all commits from the first that was saved in
-// the request's time.
+// editsOf returns the edits of a request, the newest first. It goes back to the first commit that was saved in the
+// request's time. Until it meets an earlier undo, whose ancestors it must follow, it needs no other author's edits.
 func editsOf(ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest) (edits []*edit, err error) {
 	first, err := store.FirstArrivalSince(request.Since)
 	if err != nil {
 		return nil, err
 	}
 	earlier := newEarlierUndos(store, request.By)
-	for before := uint64(0); len(edits) <= maxEdits; {
-		batch, err := pages.RecentOf(storage.ChangeQuery{Before: before, From: first, Limit: page.MaxList})
+	query := storage.ChangeQuery{From: first, Limit: page.MaxList, MayBeBy: editsAndUndos(request.By)}
+	for len(edits) <= maxEdits {
+		batch, err := pages.RecentOf(query)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
@@ -44,14 +45,26 @@ func editsOf(ctx context.Context, store page.Store, pages *page.Service, request
 			return edits, nil
 		}
 		for _, r := range batch {
-			before = r.Arrival
+			query.Before = r.Arrival
 			earlier.visit(r.Commit)
 			if isBy(r.Commit, request.By) && timeOf(r.Commit, request.By) >= request.Since.Unix() {
 				edits = append(edits, &edit{Commit: r.Commit, before: r.Parents, undone: earlier.cover(r.Commit)})
 			}
+			if query.MayBeBy != nil && earlier.hasAny() {
+				query.MayBeBy = nil
+				break // the rest of the batch has gaps
+			}
 		}
 	}
 	return nil, api.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
+}
+
+// editsAndUndos returns a test that passes the bylines of an author's edits, and of everybody's undos.
+func editsAndUndos(author string) func(storage.Byline) bool {
+	return func(by storage.Byline) bool {
+		sender := scoped.SenderAt(by.CommitterEmail).Name
+		return strings.EqualFold(by.AuthorName, author) || strings.EqualFold(sender, author) || editkind.MayBeTakeback(by)
+	}
 }
 
 func isBy(c *storage.Commit, author string) bool {

@@ -165,3 +165,25 @@ func TestRun(t *testing.T) {
 		})
 	}
 }
+
+// TestSecondUndo: the store knows all bylines by then, and the way from the first undo to the edit leads through Ann's.
+func TestSecondUndo(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1"})
+	must(t, err)
+	defer store.Close()
+	pages := page.NewService(page.Config{Store: store})
+	run := func() []api.Undone {
+		_, err := store.Recent(0, 100)
+		must(t, err)
+		report, err := undo.Run(t.Context(), store, pages, api.UndoRequest{By: "bot", Since: time.Unix(1, 0)}, func(_, _ page.Name) error { return nil })
+		must(t, err)
+		return report
+	}
+	play(t, pages, "ann put A x y; bot put A spam x y; ann put A spam x y z")
+	run()
+	play(t, pages, "ann put A spam x y z")
+	report := run()
+	if got, want := strings.Join(strings.Fields(string(read(t, pages, "A").Text)), " "), "spam x y z"; got != want {
+		t.Errorf("got %q, want %q, which Ann has written; the report is %+v", got, want, report)
+	}
+}

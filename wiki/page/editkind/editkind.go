@@ -88,21 +88,35 @@ const UserDomain = coedit.UserDomain
 
 // Of returns the kind of a commit.
 func Of(c *storage.Commit) Kind {
-	if c.Import != "" || strings.HasSuffix(c.Committer.Email, UserDomain) {
-		return Import
-	}
 	if api.IsAutomaticMerge(c) {
 		return Merge
 	}
-	switch mark := Kind(c.Committer.Email); mark {
-	case Edit, Move, Revert, Takeback, Carry, Import:
-		return mark
-	case namedMove, MoveOfDeleted:
-		return Move
-	case Duplicate, FolderDeletion, KeptApart, coedit.CommitterAddress:
-		return Edit
+	if kind, isMarked := markedKind(c.Committer.Email, c.Import != ""); isMarked {
+		return kind
 	}
 	return guess(c)
+}
+
+// MayBeTakeback reports whether a commit with some byline can be a [Takeback].
+func MayBeTakeback(by storage.Byline) bool {
+	kind, isMarked := markedKind(by.CommitterEmail, by.IsImported)
+	return !isMarked || kind == Takeback
+}
+
+// markedKind returns the kind that a committer's address stands for.
+func markedKind(address string, isImported bool) (kind Kind, isMarked bool) {
+	if isImported || strings.HasSuffix(address, UserDomain) {
+		return Import, true
+	}
+	switch mark := Kind(address); mark {
+	case Edit, Move, Revert, Takeback, Carry, Import:
+		return mark, true
+	case namedMove, MoveOfDeleted:
+		return Move, true
+	case Duplicate, FolderDeletion, KeptApart, coedit.CommitterAddress:
+		return Edit, true
+	}
+	return "", false
 }
 
 // IsRelink reports whether a commit only rewrites the links of a page, because what they lead to was renamed.

@@ -19,13 +19,13 @@ const (
 // changeReader iterates over the changes that match a filter, newest first, for one request. A rename appears once: the
 // commit that deletes the old name is skipped, and so are automatic merges. The iterator stops after reading maxChanges
 // commits from the store, so that an author with few changes cannot make a request read the whole history. Commits
-// outside the folder of the filter, and those that the reader may not see, are not read and do not count.
+// outside the folder of the filter, those that the reader may not see, and those that the store knows to be by other
+// authors, are not read and do not count.
 type changeReader struct {
 	pages    *page.Service
 	runs     *lru.Cache[runKey, runSummary]
 	scope    string // identifies what the reader may see
 	filter   changeFilter
-	byOthers []uint64           // arrivals that the author of the filter is known not to have made, in order
 	batch    []storage.Revision // read but not taken
 	from     uint64             // where the next batch begins
 	taken    uint64             // arrival of the last change that was taken or left out
@@ -36,8 +36,8 @@ type changeReader struct {
 
 // readChanges returns an iterator over the changes that match filter and that the reader may see, newest first. This
 // node numbers changes as it stores them; if before is not 0, only changes with a lower number are returned.
-func (h *Handler) readChanges(filter changeFilter, before uint64) (r *changeReader, err error) {
-	r = &changeReader{
+func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
+	return &changeReader{
 		pages:    h.Wiki.Pages,
 		runs:     h.cache.runs,
 		scope:    h.Wiki.Principal.Reads.Key(),
@@ -46,19 +46,6 @@ func (h *Handler) readChanges(filter changeFilter, before uint64) (r *changeRead
 		left:     maxChanges,
 		erasures: h.Wiki.Pages.Erasures().Now().Serial,
 	}
-	if filter.author != "" {
-		r.byOthers, err = h.Wiki.ByOthers(filter.isBy)
-	}
-	return r, err
-}
-
-// skips reports whether a commit need not be read. It counts as read, so that the request does not go further back for it.
-func (r *changeReader) skips(arrival uint64) bool {
-	_, isByOther := slices.BinarySearch(r.byOthers, arrival)
-	if isByOther {
-		r.left--
-	}
-	return isByOther
 }
 
 // peek returns the next matching change without consuming it, and reads more from the store as needed. It returns nil
@@ -66,7 +53,7 @@ func (r *changeReader) skips(arrival uint64) bool {
 func (r *changeReader) peek() (*storage.Revision, error) {
 	for {
 		if len(r.batch) < renameWithin && !r.end && r.left > 0 {
-			more, err := r.pages.RecentOf(storage.ChangeQuery{Before: r.from, Limit: changesBatch, Filters: r.filter.paths(), Skips: r.skips})
+			more, err := r.pages.RecentOf(storage.ChangeQuery{Before: r.from, Limit: changesBatch, Filters: r.filter.paths(), MayBeBy: r.filter.bylines()})
 			if err != nil {
 				return nil, err
 			}
@@ -78,7 +65,7 @@ func (r *changeReader) peek() (*storage.Revision, error) {
 		if len(r.batch) == 0 {
 			return nil, nil
 		}
-		if c := &r.batch[0]; r.filter.hasAuthor(c.Commit) && !editkind.IsHousekeeping(c.Commit) {
+		if c := &r.batch[0]; r.filter.hasAuthor(c) && !editkind.IsHousekeeping(c.Commit) {
 			isOldName, err := r.isOldName(c)
 			if err != nil {
 				return nil, err

@@ -74,10 +74,7 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 		Title: h.Layout.Site() + ": " + filter.title(h.Lang), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
-	changes, err := h.readChanges(filter, 0)
-	if err != nil {
-		return err
-	}
+	changes := h.readChanges(filter, 0)
 	for len(feed.Entries) < feedLength {
 		run, all, err := changes.nextRun()
 		if err != nil {

@@ -47,15 +47,23 @@ func isWithin(name, folder string) bool {
 	return found && (rest == "" || rest[0] == '/')
 }
 
-// hasAuthor reports whether f names no author, or that of the commit c.
-func (f changeFilter) hasAuthor(c *storage.Commit) bool {
-	return f.author == "" || f.isBy(c.Author.Name, scoped.SenderOf(c).Name)
+// bylines returns what spares the store's list of changes the commits of other authors, or nil if f names none.
+func (f changeFilter) bylines() func(storage.Byline) bool {
+	if f.author == "" {
+		return nil
+	}
+	return f.isBy
+}
+
+// hasAuthor reports whether f names no author, or that of the revision r.
+func (f changeFilter) hasAuthor(r *storage.Revision) bool {
+	return f.author == "" || f.isBy(r.Byline())
 }
 
 // isBy reports whether a commit matches the author of f, ignoring case. A commit by Ann that the user Bob has
 // imported or pushed matches "Ann", "Bob", and the byline with both names that lists link to.
-func (f changeFilter) isBy(author, sender string) bool {
-	author = filterName(author)
+func (f changeFilter) isBy(by storage.Byline) bool {
+	author, sender := filterName(by.AuthorName), scoped.SenderAt(by.CommitterEmail).Name
 	return strings.EqualFold(author, f.author) || strings.EqualFold(sender, f.author) ||
 		strings.EqualFold(api.Byline(author, sender), f.author)
 }

@@ -33,10 +33,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	filter := filterOf(r)
 	show := &web.Recent{Chrome: h.Layout.Chrome(r, filter.title(h.Lang)), Filtered: filter != changeFilter{}}
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
-	changes, err := h.readChanges(filter, before)
-	if err != nil {
-		return err
-	}
+	changes := h.readChanges(filter, before)
 	for shown := 0; shown < recentLength; {
 		run, all, err := changes.nextRun()
 		if err != nil {
