@@ -11,7 +11,7 @@ const (
 	// firstSteps is how many keys each of the two ways of [Store.Changes] may pass over in its first turn.
 	firstSteps = 1000
 	// burstStep is how many arrivals cost one step if they follow each other in one unwanted folder, as in an import.
-	// No filter is asked about them.
+	// No filter is asked about them. The first turn has no such discount, so that a small folder soon gets its own.
 	burstStep = 8
 	// seekSteps is about how many arrivals can be passed over for the price of one seek.
 	seekSteps = 16
@@ -57,8 +57,8 @@ func (s *Store) Changes(q ChangeQuery) ([]Revision, error) {
 		steps = math.MaxInt
 	}
 	l := &changeList{ChangeQuery: q, store: s, isByOther: s.bylines.rejects(q.MayBeBy)}
-	for ; !l.isDone(); steps *= 2 {
-		err := l.addByArrival(steps)
+	for burst := uint64(1); !l.isDone(); steps, burst = 2*steps, burstStep {
+		err := l.addByArrival(steps, burst)
 		if err == nil && !l.isDone() {
 			err = l.addByPath(steps)
 		}
@@ -79,8 +79,9 @@ type changeList struct {
 
 func (l *changeList) isDone() bool { return len(l.found) >= l.Limit || l.Before <= max(l.From, 1) }
 
-// addByArrival goes back through the arrivals, until it has passed over a number of them.
-func (l *changeList) addByArrival(steps int) error {
+// addByArrival goes back through the arrivals, until it has spent its steps. Within one unwanted folder, a step pays
+// for a burst of them.
+func (l *changeList) addByArrival(steps int, burst uint64) error {
 	db := l.store.db
 	it, err := newIterator(db, arrivalKey(nil, l.From), arrivalKey(nil, l.Before))
 	if err != nil {
@@ -95,7 +96,7 @@ func (l *changeList) addByArrival(steps int) error {
 		arrival, value := binary.BigEndian.Uint64(it.Key()[1:]), it.Value()
 		if folders.isStillUnwanted(pathOfArrival(value)) {
 			l.Before = arrival
-			if arrival%burstStep == 0 {
+			if arrival%burst == 0 {
 				steps--
 			}
 		} else {
