@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/clip"
 	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog/snapshot"
 	"github.com/erwik/erwik/wiki/catalog/stamp"
@@ -44,6 +45,7 @@ type entries struct {
 	loaded   chan struct{} // closed when all pages were read
 	loading  atomic.Bool   // Load is running, and looks up the links itself
 	waiters  atomic.Int32  // calls of await
+	awaited  task.Signal   // tells of each new one
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name, a title, an alias or a weight comes or goes
 	stamps   *stamp.Table

@@ -112,6 +112,7 @@ func (c *Catalog) Reached() uint64 {
 func (c *Catalog) await(ctx context.Context, position uint64) error {
 	c.waiters.Add(1)
 	defer c.waiters.Add(-1)
+	c.awaited.Notify()
 	for {
 		c.mu.RLock()
 		reached, news := c.reached, c.news
@@ -130,8 +131,11 @@ func (c *Catalog) await(ctx context.Context, position uint64) error {
 // Await returns when the catalog has all saves so far.
 func (c *Catalog) Await(ctx context.Context) error { return c.await(ctx, c.pages.Position()) }
 
-// IsAwaited reports whether a move waits for changes to be entered.
+// IsAwaited reports whether a request waits for changes to be entered.
 func (c *Catalog) IsAwaited() bool { return c.waiters.Load() > 0 }
+
+// NextAwaited returns a channel that is closed when the next request begins to wait.
+func (c *Catalog) NextAwaited() <-chan struct{} { return c.awaited.Changed() }
 
 // Loaded is closed when the catalog has all pages.
 func (c *Catalog) Loaded() <-chan struct{} { return c.loaded }

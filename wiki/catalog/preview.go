@@ -65,6 +65,19 @@ func (x linkIndex) PreviewNew(ctx context.Context, texts map[string][]byte, form
 	return preview{before, after}, nil
 }
 
+// MayBeLinked reports whether a link that the catalog has read can mean one of some new pages or files, which are given
+// as for [rename.LinkIndex.PreviewNew].
+func (c *Catalog) MayBeLinked(ctx context.Context, texts map[string][]byte) (bool, error) {
+	preview, err := linkIndex{c}.PreviewNew(ctx, texts, nil)
+	if err != nil {
+		return false, err
+	}
+	for range preview.Candidates() {
+		return true, nil
+	}
+	return false, nil
+}
+
 type preview struct{ before, after *moving }
 
 func (p preview) Before(from page.Name) markdown.Links { return p.before.linksOf(from) }

@@ -118,5 +118,12 @@ func FuzzRender(f *testing.F) {
 		if err != nil || string(again.Whole()) != string(doc.Whole()) {
 			t.Fatalf("rendered twice, %q and %q (%v)", doc.Whole(), again.Whole(), err)
 		}
+		outline, err := r.Outline(t.Context(), []byte(source))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(outline.Links) > 0 && !markdown.MayHaveLinks([]byte(source)) {
+			t.Fatalf("got the links %v in %q, want none", outline.Links, source)
+		}
 	})
 }

@@ -87,6 +87,9 @@ func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error)
 	return o, err
 }
 
+// MayHaveLinks reports false only for a text whose [Outline] has no links. It parses nothing.
+func MayHaveLinks(source []byte) bool { return bytes.ContainsAny(source, "[<") }
+
 // noLinks resolves nothing, so that a text can be read without a wiki.
 type noLinks struct{ NamesOnly }
 

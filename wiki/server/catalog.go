@@ -54,8 +54,37 @@ func hasServiceList(text []byte) bool {
 // linksWait is how long a new page waits for the catalog to read the links of earlier saves.
 const linksWait = time.Second
 
+// noteLinks remembers the last of some commits after which a page may have links. It runs inside saves.
+func (s *Server) noteLinks(commits []storage.Committed) {
+	for i := range commits {
+		if c := &commits[i]; mayAddLinks(c) && c.Arrival > s.lastLinks.Load() {
+			s.lastLinks.Store(c.Arrival)
+		}
+	}
+}
+
+// mayAddLinks is true where it does not know: a ban or a merge can show older texts, and a copy passes no content.
+func mayAddLinks(c *storage.Committed) bool {
+	if c.MembersChanged || len(c.Moved) > 0 || len(c.Heads) > 1 {
+		return true
+	}
+	return c.Kind == storage.KindPage && (c.Content == nil || markdown.MayHaveLinks(c.Content))
+}
+
+// mayBeLinked reports whether any page can have a link that means one of some new names. If none has, their save need
+// not wait for the catalog.
+func (s *Server) mayBeLinked(ctx context.Context, c page.Creation) (bool, error) {
+	if !s.Catalog.IsLoaded() || s.Catalog.Reached() < s.lastLinks.Load() {
+		return true, nil
+	}
+	return s.Catalog.MayBeLinked(ctx, c.Texts)
+}
+
 // keepLinks implements [page.Config.KeepLinks].
 func (s *Server) keepLinks(ctx context.Context, c page.Creation) error {
+	if isLinked, err := s.mayBeLinked(ctx, c); !isLinked || err != nil {
+		return err
+	}
 	if !c.InBulk || !s.Catalog.IsLoaded() {
 		s.awaitLinks(ctx)
 	}

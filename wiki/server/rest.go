@@ -45,7 +45,7 @@ func (r *followerRest) end(c page.Change) {
 		r.brake.Hold(r.ctx, func() bool { return r.s.lastSave.Load() > c.Position || r.isAwaited() })
 	}
 	if r.worked >= followBurst {
-		if last := r.s.Store.LastArrival(); last != r.seen && !r.isAwaited() {
+		if last := r.s.Store.LastArrival(); last != r.seen {
 			r.rest()
 			r.seen = last
 		}
@@ -57,10 +57,14 @@ func (r *followerRest) end(c page.Change) {
 	}
 }
 
-// rest pauses, and goes on doing so while commits arrive by the hundreds.
+// rest pauses, and goes on doing so while commits arrive by the hundreds. A request that waits for the catalog ends that.
 func (r *followerRest) rest() {
+	awaited := r.s.Catalog.NextAwaited()
+	if r.isAwaited() {
+		return
+	}
 	step := throttle.Begin(r.s.Store.LastArrival)
-	task.Sleep(r.ctx, min(restFactor*r.worked, maxRest))
+	task.Wait(r.ctx, min(restFactor*r.worked, maxRest), awaited)
 	step.Yield(r.ctx, r.isAwaited)
 }
 

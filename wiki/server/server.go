@@ -37,6 +37,7 @@ type Server struct {
 	splits     splitCount
 	waiting    *waitingEdits
 	lastSave   atomic.Uint64 // arrival of the last page or file that was saved here
+	lastLinks  atomic.Uint64 // arrival of the last commit that may have brought links
 	stopWatch  func()
 	stopErased func()
 	indexer    indexer
@@ -93,6 +94,7 @@ func (s *Server) start() {
 	stamps := s.Catalog.Stamps()
 	s.stopWatch = s.Store.Watch(func(commits []storage.Committed) {
 		stampCommits(stamps, commits)
+		s.noteLinks(commits)
 		s.countCommits(commits)
 	})
 	s.stopErased = s.Pages.Erasures().Watch(stamps.TouchAll)
