@@ -48,13 +48,9 @@ func (x linkIndex) PreviewNew(ctx context.Context, texts map[string][]byte, form
 	before, after := x.without(hidden), x.without(hidden)
 	before.former = make(map[string]*entry, len(former))
 	for name, text := range texts {
-		e := bareEntry(name)
-		if bytes.Contains(text, []byte("alias")) { // most saves are spared the parser
-			outline, err := x.markdown.Outline(ctx, text)
-			if err != nil {
-				return nil, err
-			}
-			e.aliases = outline.Properties.Aliases
+		e, err := x.plannedEntry(ctx, name, text)
+		if err != nil {
+			return nil, err
 		}
 		hidden[name] = true
 		after.moved.add(e)
@@ -65,17 +61,32 @@ func (x linkIndex) PreviewNew(ctx context.Context, texts map[string][]byte, form
 	return preview{before, after}, nil
 }
 
+// plannedEntry returns the entry of a new page or file, with its name and its aliases.
+func (c *Catalog) plannedEntry(ctx context.Context, name string, text []byte) (*entry, error) {
+	e := bareEntry(name)
+	if !bytes.Contains(text, []byte("alias")) { // most saves are spared the parser
+		return e, nil
+	}
+	outline, err := c.markdown.Outline(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	e.aliases = outline.Properties.Aliases
+	return e, nil
+}
+
 // MayBeLinked reports whether a link that the catalog has read can mean one of some new pages or files, which are given
 // as for [rename.LinkIndex.PreviewNew].
 func (c *Catalog) MayBeLinked(ctx context.Context, texts map[string][]byte) (bool, error) {
-	preview, err := linkIndex{c}.PreviewNew(ctx, texts, nil)
-	if err != nil {
-		return false, err
+	planned := make([]*entry, 0, len(texts))
+	for name, text := range texts {
+		e, err := c.plannedEntry(ctx, name, text)
+		if err != nil {
+			return false, err
+		}
+		planned = append(planned, e)
 	}
-	for range preview.Candidates() {
-		return true, nil
-	}
-	return false, nil
+	return len(c.candidates(planned...)) > 0, nil
 }
 
 type preview struct{ before, after *moving }
