@@ -55,9 +55,10 @@ func (b *bench) credits() error {
 func (b *bench) openShop(node, program *process) (token string, err error) {
 	var out []byte
 	for _, line := range []string{
-		"credit enable", "user invite ann --role reader", "credit grant ann 1000000000",
+		"credit enable",
 		"service register free --address " + program.address, "service register paid --price 2 --address " + program.address,
-		"user token ann --spend 1000000000",
+		"user invite ann --role reader", // the first account closes the registry to callers without one
+		"credit grant ann 1000000000", "user token ann --spend 1000000000",
 	} {
 		cmd := exec.Command(b.erwik, strings.Fields(line)...)
 		cmd.Env = []string{"ERWIK_NODE=http://" + node.address, "ERWIK_DATA=" + filepath.Join(b.dir, "credits")}
